@@ -79,7 +79,7 @@ public final class ConsumerProcess implements ConsumerPort, RequestPort {
 
     @Override
     public long wallMillis() {
-        return host.wallClockMillis();
+        return host.agreedMillis();
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.stator.protocol.clock;
 import dev.stator.protocol.clock.ClockMajority.Bounds;
 import dev.stator.replication.NodeId;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
@@ -14,6 +15,9 @@ import java.util.function.ToLongFunction;
  * <p>A reading that is delayed looks late. So another node's reading proves only a lower bound for
  * its clock, and its answer only an upper bound. No delay makes a right clock wrong. Each bound
  * also limits the earlier ones of the other kind, so a jump counts with the next message.
+ *
+ * <p>Two nodes alone cannot tell whose clock is wrong. But a node that a majority has found wrong
+ * knows it, and follows the one node that is left until their clocks agree.
  */
 public final class ClockComparison {
     public static final long SEND_EVERY_MILLIS = 2_000;
@@ -27,6 +31,8 @@ public final class ClockComparison {
 
     /** This node's wall clock minus its monotonic clock, at the last reading for each node. */
     private final Map<NodeId, Long> sentOffsets = new TreeMap<>();
+
+    private boolean wasWrong;
 
     /** The last lower bounds of some value. */
     private static final class LowerBounds {
@@ -56,6 +62,10 @@ public final class ClockComparison {
 
         long lowest() {
             return above.best();
+        }
+
+        boolean isBounded() {
+            return lowest() > -Long.MAX_VALUE && negatedHighest() > -Long.MAX_VALUE;
         }
 
         long negatedHighest() {
@@ -100,24 +110,35 @@ public final class ClockComparison {
 
     /** Returns the bounds that the messages so far prove for a majority of the clocks. */
     public ClockMajority majority(long wallMillis, long monotonicMillis) {
-        int clocks = peers.size() + 1;
-        Bounds most = boundsOf(clocks / 2 + 1);
-        return new ClockMajority(
-                most,
-                boundsOf((clocks + 1) / 2),
-                monotonicMillis + EXPIRY_MILLIS,
-                most.offMillis(wallMillis, monotonicMillis));
+        // A node that has just returned bounds nothing in one direction, so any clock would pass.
+        List<Peer> others =
+                peers.values().stream().filter(peer -> !wasWrong || peer.isBounded()).toList();
+        int clocks = others.size() + 1;
+        boolean isPair = clocks == 2;
+        Bounds most = boundsOf(others, isPair && wasWrong ? 1 : clocks / 2 + 1);
+        var majority =
+                new ClockMajority(
+                        most,
+                        boundsOf(others, (clocks + 1) / 2),
+                        monotonicMillis + EXPIRY_MILLIS,
+                        most.offMillis(wallMillis, monotonicMillis),
+                        isPair);
+        if (!others.isEmpty()) {
+            wasWrong = !majority.isRight();
+        }
+        return majority;
     }
 
-    private Bounds boundsOf(int count) {
-        return count > peers.size()
+    private static Bounds boundsOf(List<Peer> others, int count) {
+        return count > others.size()
                 ? Bounds.NONE
                 : new Bounds(
-                        provedFor(count, Peer::lowest), -provedFor(count, Peer::negatedHighest));
+                        provedFor(others, count, Peer::lowest),
+                        -provedFor(others, count, Peer::negatedHighest));
     }
 
     /** Returns the highest bound that holds for so many of the other nodes. */
-    private long provedFor(int count, ToLongFunction<Peer> bound) {
-        return peers.values().stream().mapToLong(bound).sorted().toArray()[peers.size() - count];
+    private static long provedFor(List<Peer> others, int count, ToLongFunction<Peer> bound) {
+        return others.stream().mapToLong(bound).sorted().toArray()[others.size() - count];
     }
 }

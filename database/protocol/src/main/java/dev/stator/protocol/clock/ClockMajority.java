@@ -13,9 +13,12 @@ import java.util.concurrent.TimeUnit;
  * @param half likewise for at least half of them
  * @param untilMillis the reading of the monotonic clock at which the bounds are outdated
  * @param offMillis how far this node's clock was beyond most others at the comparison
+ * @param isPair whether only one other node is left
  */
-public record ClockMajority(Bounds most, Bounds half, long untilMillis, long offMillis) {
-    public static final ClockMajority NONE = new ClockMajority(Bounds.NONE, Bounds.NONE, 0, 0);
+public record ClockMajority(
+        Bounds most, Bounds half, long untilMillis, long offMillis, boolean isPair) {
+    public static final ClockMajority NONE =
+            new ClockMajority(Bounds.NONE, Bounds.NONE, 0, 0, false);
 
     private static final long TOLERANCE_MILLIS =
             TimeUnit.MICROSECONDS.toMillis(TimeRecord.TOLERANCE_MICROS);
@@ -36,8 +39,13 @@ public record ClockMajority(Bounds most, Bounds half, long untilMillis, long off
         }
     }
 
-    public boolean mayLead() {
+    public boolean isRight() {
         return Math.abs(offMillis) <= TOLERANCE_MILLIS;
+    }
+
+    /** Of a pair, both may have been found wrong, and one must lead. */
+    public boolean mayLead() {
+        return isRight() || isPair;
     }
 
     /** Returns this node's wall clock, or the time of most nodes where those differ from it. */

@@ -87,10 +87,7 @@ public final class ClientListener implements AutoCloseable {
         access.source().map(keys::newMonitor).ifPresent(monitors::add);
         keys.reportRightsTo(backend.audit::recordRights);
         SigV4Verifier clientVerifier = verifier(access, keys, backend.clock);
-        SigV4Verifier verifier =
-                backend.canaryKey
-                        .map(key -> clientVerifier.with(key, backend.clock))
-                        .orElse(clientVerifier);
+        SigV4Verifier verifier = backend.canaryKey.map(clientVerifier::with).orElse(clientVerifier);
         Optional<TlsIdentity> tls = access.tls().map(files -> identity(files, monitors));
         int loops = Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, EVENT_LOOPS_MAX);
         List<String> regions =
@@ -131,7 +128,7 @@ public final class ClientListener implements AutoCloseable {
     private static SigV4Verifier verifier(
             ClientAccess access, AccessKeys keys, InstantSource clock) {
         if (access.credentials().isEmpty()) {
-            return SigV4Verifier.permissive();
+            return SigV4Verifier.permissive(clock);
         }
         return SigV4Verifier.strict(
                 new SigV4Verifier.StrictConfig(keys, SERVICE, access.region(), clock));

@@ -25,7 +25,7 @@ public final class ArchiveMetrics {
         for (NodeRuntime node : nodes) {
             node.archive()
                     .filter(_ -> node.isRunning())
-                    .ifPresent(archive -> addNode(all, archive, node.name()));
+                    .ifPresent(archive -> addNode(all, archive, node.name(), node.agreedMillis()));
         }
         for (CountingObjectStore.Request kind : CountingObjectStore.Request.values()) {
             all.add(Metric.ARCHIVE_REQUESTS, store.requests(kind), Scrape.word(kind));
@@ -35,7 +35,7 @@ public final class ArchiveMetrics {
         all.add(Metric.ARCHIVE_READ_BYTES, store.readBytes());
     }
 
-    private static void addNode(Scrape all, NodeArchive archive, String node) {
+    private static void addNode(Scrape all, NodeArchive archive, String node, long nowMillis) {
         Spool spool = archive.report().spool();
         Optional<ArchiveStatus> archiver = archive.status();
         String errors = spool.lastError() + archiver.map(ArchiveStatus::lastError).orElse("");
@@ -46,7 +46,10 @@ public final class ArchiveMetrics {
         archiver.ifPresent(status -> {
             long gaps = status.windows().stream().mapToInt(each -> each.gaps().size()).sum();
             long open = status.findings().stream().filter(ArchiveStatus.Finding::isOpen).count();
-            all.add(Metric.ARCHIVE_LAG_SECONDS, lagSeconds(archive.slowestMicros()), node);
+            all.add(
+                    Metric.ARCHIVE_LAG_SECONDS,
+                    lagSeconds(archive.slowestMicros(), nowMillis),
+                    node);
             all.add(Metric.ARCHIVE_STORED_BYTES, status.manifest().storedBytes(), node);
             all.add(Metric.ARCHIVE_GAPS, gaps, node);
             all.add(Metric.ARCHIVE_OPEN_FINDINGS, open, node);
@@ -65,8 +68,8 @@ public final class ArchiveMetrics {
      * Returns the age of the latest restorable time, or NaN while the archiver cannot read the
      * manifest.
      */
-    private static double lagSeconds(OptionalLong latestMicros) {
-        double nowSeconds = System.currentTimeMillis() / MILLIS_PER_SECOND;
+    private static double lagSeconds(OptionalLong latestMicros, long nowMillis) {
+        double nowSeconds = nowMillis / MILLIS_PER_SECOND;
         return latestMicros.isEmpty()
                 ? Double.NaN
                 : Math.max(0, nowSeconds - latestMicros.getAsLong() / MICROS_PER_SECOND);

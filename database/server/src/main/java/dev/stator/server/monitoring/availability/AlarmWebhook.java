@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +41,7 @@ final class AlarmWebhook {
     private final URI url;
     private final Map<String, String> labels;
     private final Supplier<List<Alarm>> alarms;
+    private final InstantSource agreedTime;
     private final Thread thread = Thread.ofVirtual().name("alarm-webhook").unstarted(this::run);
 
     /** The start time of each alarm that the receiver knows as firing. */
@@ -52,8 +54,14 @@ final class AlarmWebhook {
      * Creates a webhook.
      *
      * @param labels identify the process and the cluster that send the alarms
+     * @param agreedTime the receiver ends an alarm by its own clock, and this node's may be wrong
      */
-    AlarmWebhook(URI url, Map<String, String> labels, Supplier<List<Alarm>> alarms) {
+    AlarmWebhook(
+            URI url,
+            Map<String, String> labels,
+            Supplier<List<Alarm>> alarms,
+            InstantSource agreedTime) {
+        this.agreedTime = agreedTime;
         this.url = url;
         this.labels = labels;
         this.alarms = alarms;
@@ -67,7 +75,7 @@ final class AlarmWebhook {
         try {
             while (!thread.isInterrupted()) {
                 Thread.sleep(CHECK_INTERVAL_MILLIS);
-                check(System.currentTimeMillis());
+                check(agreedTime.millis());
             }
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();
@@ -121,9 +129,12 @@ final class AlarmWebhook {
                 out.writeStringProperty("summary", alarm.message());
                 out.writeStringProperty("page", alarm.page());
                 out.writeEndObject();
-                long endMillis = alarm.fires() ? nowMillis + VALID_MILLIS : alarm.untilMillis();
-                out.writeStringProperty(
-                        "startsAt", Instant.ofEpochMilli(alarm.sinceMillis()).toString());
+                long endMillis =
+                        alarm.fires()
+                                ? nowMillis + VALID_MILLIS
+                                : Math.min(alarm.untilMillis(), nowMillis);
+                long startMillis = Math.min(alarm.sinceMillis(), Math.min(endMillis, nowMillis));
+                out.writeStringProperty("startsAt", Instant.ofEpochMilli(startMillis).toString());
                 out.writeStringProperty("endsAt", Instant.ofEpochMilli(endMillis).toString());
                 out.writeEndObject();
             }

@@ -14,6 +14,7 @@ import dev.stator.server.network.transport.Transport;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -105,11 +106,12 @@ public final class ProcessMonitor implements AutoCloseable {
      * Starts the history, the alarms and the webhooks. Call it once the process serves requests,
      * because it ends the recorded outage.
      */
-    public void start(MonitorContext context, UUID cluster, List<URI> receivers) {
+    public void start(
+            MonitorContext context, UUID cluster, List<URI> receivers, InstantSource agreedTime) {
         history.start(context);
         for (URI url : receivers) {
             Map<String, String> labels = Map.of("cluster", cluster.toString(), "node", node);
-            AlarmWebhook webhook = new AlarmWebhook(url, labels, alarms::all);
+            AlarmWebhook webhook = new AlarmWebhook(url, labels, alarms::all, agreedTime);
             webhooks.add(webhook);
             alarms.add(webhook::conditions);
             webhook.start();

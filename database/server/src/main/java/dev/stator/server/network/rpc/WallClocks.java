@@ -87,14 +87,16 @@ public final class WallClocks {
         }
     }
 
-    /**
-     * Returns this node's clock minus that of most others, or zero if fewer than two send readings.
-     */
+    /** Returns this node's clock minus that of most others, or zero if that is unknown. */
     public long offMillis() {
         return majority.offMillis();
     }
 
     public boolean isRight() {
+        return majority.isRight();
+    }
+
+    public boolean mayLead() {
         return majority.mayLead();
     }
 

@@ -22,6 +22,7 @@ import dev.stator.server.security.signature.LinkKey;
 import dev.stator.server.security.tls.CertificateFile;
 import io.netty.channel.EventLoop;
 import java.net.URI;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -77,11 +78,12 @@ public final class RegionLinks implements AutoCloseable {
             List<RemoteRegionEntry> remotes,
             MemoryBudget memory,
             IntSupplier featureLevel,
+            InstantSource agreedTime,
             Function<EventLoop, Function<String, RequestPort>> router) {
         this.region = region;
         this.remotes = remotes;
         memoryBytes = memory.replicationBytes();
-        loop = new ConsumerLoop("replicator", featureLevel, router);
+        loop = new ConsumerLoop("replicator", featureLevel, agreedTime, router);
         gate = new LinkGate(region, new LinkPauses(loop.requestsIn(region)), loop.timer());
         this.site = site;
         duplicates = new DuplicateRegions(region);

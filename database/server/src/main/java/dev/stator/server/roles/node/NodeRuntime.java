@@ -304,6 +304,11 @@ public final class NodeRuntime implements AutoCloseable, ShardNode {
         return plan.name();
     }
 
+    /** See {@link ClusterContext#agreedMillis}. */
+    public long agreedMillis() {
+        return plan.clusterContext().agreedMillis();
+    }
+
     public boolean isRunning() {
         return !ended.get();
     }

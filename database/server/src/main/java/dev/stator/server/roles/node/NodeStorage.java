@@ -113,6 +113,7 @@ final class NodeStorage {
                         plan.name() + "-store",
                         new StoreLoop.Stores(store, changes, backlog, files.diskFullRetry()),
                         StoreLoop.StoreBounds.of(plan.memory()),
+                        plan.clusterContext()::agreedMillis,
                         events,
                         onFailure);
         this.diskSpaceMonitor = files.diskSpaceMonitor(store, log, plan.memory());

@@ -12,6 +12,7 @@ import dev.stator.router.consumertable.RequestPort;
 import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -39,6 +40,7 @@ public final class ConsumerLoop implements ConsumerPort, Executor {
     private final String name;
     private final EventLoop loop;
     private final IntSupplier featureLevel;
+    private final InstantSource agreedTime;
     private final Function<String, RequestPort> requestsByRegion;
     private final MonotonicClock clock = new MonotonicClock();
 
@@ -53,6 +55,7 @@ public final class ConsumerLoop implements ConsumerPort, Executor {
     public ConsumerLoop(
             String name,
             IntSupplier featureLevel,
+            InstantSource agreedTime,
             Function<EventLoop, Function<String, RequestPort>> router) {
         this.name = name;
         this.loop =
@@ -63,6 +66,7 @@ public final class ConsumerLoop implements ConsumerPort, Executor {
                     }
                 };
         this.featureLevel = featureLevel;
+        this.agreedTime = agreedTime;
         this.requestsByRegion = router.apply(loop);
     }
 
@@ -148,7 +152,7 @@ public final class ConsumerLoop implements ConsumerPort, Executor {
 
     @Override
     public long wallMillis() {
-        return System.currentTimeMillis();
+        return agreedTime.millis();
     }
 
     @Override

@@ -33,6 +33,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * Applies the batches of all shards to a node's store, and flushes the store. One thread writes. A
@@ -185,6 +186,7 @@ public final class StoreLoop implements AutoCloseable {
     private final Backlog backlog;
     private final DiskFullRetry diskFullRetry;
     private final StoreBounds bounds;
+    private final LongSupplier agreedMillis;
     private final Listener listener;
     private final Consumer<Throwable> onFailure;
     private final ConcurrentLinkedQueue<StoreTask> tasks = new ConcurrentLinkedQueue<>();
@@ -248,8 +250,10 @@ public final class StoreLoop implements AutoCloseable {
             String name,
             Stores stores,
             StoreBounds bounds,
+            LongSupplier agreedMillis,
             Listener listener,
             Consumer<Throwable> onFailure) {
+        this.agreedMillis = agreedMillis;
         this.store = stores.items();
         this.changes = stores.changes();
         this.backlog = stores.backlog();
@@ -297,7 +301,7 @@ public final class StoreLoop implements AutoCloseable {
      * Adds an entry to the change log at once, so that it can be read. The group's thread calls it.
      */
     public void log(GroupId group, LogEntry entry) {
-        changes.add(group, entry, System.currentTimeMillis());
+        changes.add(group, entry, agreedMillis.getAsLong());
     }
 
     /** Returns the heap that a batch retains. A value counts with its whole backing array. */
@@ -625,7 +629,7 @@ public final class StoreLoop implements AutoCloseable {
      */
     private void cleanUp() throws IOException {
         Set<Long> hosted = store.appliedPositions().keySet();
-        long now = System.currentTimeMillis();
+        long now = agreedMillis.getAsLong();
         // First, since the others may need the space that it frees.
         backlog.cleanUp(now, listener.spareBytes());
         if (listener.hasSpaceToFlush()) {

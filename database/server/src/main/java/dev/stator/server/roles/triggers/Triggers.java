@@ -17,6 +17,7 @@ import dev.stator.server.monitoring.metrics.Scrape;
 import dev.stator.server.roles.buckets.Buckets;
 import dev.stator.server.roles.runtime.ConsumerLoop;
 import io.netty.channel.EventLoop;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -76,12 +77,13 @@ public final class Triggers implements AutoCloseable {
             Optional<Buckets> buckets,
             MemoryBudget memory,
             IntSupplier featureLevel,
+            InstantSource agreedTime,
             Function<EventLoop, Function<String, RequestPort>> router) {
         this.functions = functions;
         this.fileMonitor = functions.newMonitor();
         this.buckets = buckets;
         this.memoryBytes = memory.triggerBytes();
-        this.loop = new ConsumerLoop("triggers", featureLevel, router);
+        this.loop = new ConsumerLoop("triggers", featureLevel, agreedTime, router);
         this.requests = loop.requestsIn(ClientAccess.DEFAULT_REGION);
     }
 

@@ -24,11 +24,16 @@ public final class SigV4Verifier {
     static final String ALGORITHM = "AWS4-HMAC-SHA256";
 
     private final @Nullable StrictConfig config;
+    private final InstantSource clock;
     private final @Nullable SigV4Verifier canaryVerifier;
     private final ThreadLocal<SignatureCheck> checks = ThreadLocal.withInitial(SignatureCheck::new);
 
-    private SigV4Verifier(@Nullable StrictConfig config, @Nullable SigV4Verifier canaryVerifier) {
+    private SigV4Verifier(
+            @Nullable StrictConfig config,
+            InstantSource clock,
+            @Nullable SigV4Verifier canaryVerifier) {
         this.config = config;
+        this.clock = clock;
         this.canaryVerifier = canaryVerifier;
     }
 
@@ -43,18 +48,18 @@ public final class SigV4Verifier {
             CredentialStore store, String service, Optional<String> region, InstantSource clock) {}
 
     public static SigV4Verifier strict(StrictConfig config) {
-        return new SigV4Verifier(config, null);
+        return new SigV4Verifier(config, config.clock, null);
     }
 
-    public static SigV4Verifier permissive() {
-        return new SigV4Verifier(null, null);
+    public static SigV4Verifier permissive(InstantSource clock) {
+        return new SigV4Verifier(null, clock, null);
     }
 
     /**
      * Returns a verifier that also accepts the canaries' key, and that one only with its secret.
      */
-    public SigV4Verifier with(CanaryKey key, InstantSource clock) {
-        return new SigV4Verifier(config, strict(key.verifierConfig(clock)));
+    public SigV4Verifier with(CanaryKey key) {
+        return new SigV4Verifier(config, clock, strict(key.verifierConfig(clock)));
     }
 
     /** See {@link CredentialStore#principalsNamed}. A permissive verifier knows keys only. */
@@ -99,7 +104,7 @@ public final class SigV4Verifier {
             CredentialScope scope = checks.get().scope(signature);
             return CallerIdentity.ofAnyKey(scope.accessKeyId(), scope.region());
         }
-        Instant now = at == null ? config.clock.instant() : at;
+        Instant now = at == null ? now() : at;
         SigningTime.check(signature.date(), signature.expiresSeconds(), now);
         SignatureCheck check = checks.get();
         if (!check.signedHeaders(signature).contains("host")) {
@@ -125,7 +130,7 @@ public final class SigV4Verifier {
 
     /** Returns the time against which signatures and sessions are checked. */
     public Instant now() {
-        return config == null ? Instant.now() : config.clock.instant();
+        return clock.instant();
     }
 
     public boolean isPermissive() {

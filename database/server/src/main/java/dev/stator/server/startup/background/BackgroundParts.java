@@ -9,6 +9,7 @@ import dev.stator.server.roles.globaltables.RegionLinks;
 import dev.stator.server.roles.globaltables.SiteFingerprint;
 import dev.stator.server.roles.triggers.FunctionCatalog;
 import dev.stator.server.roles.triggers.Triggers;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntSupplier;
@@ -27,6 +28,7 @@ public record BackgroundParts(List<BackgroundPart> all, RegionLinks link) {
      *
      * @param node the node's name; empty if the process is the whole cluster
      * @param featureLevel supplies the level in force
+     * @param agreedTime the time of most nodes, by which the streams' records are dated
      * @param functionCalls may stand between the triggers and their functions
      */
     public record Environment(
@@ -38,6 +40,7 @@ public record BackgroundParts(List<BackgroundPart> all, RegionLinks link) {
             Optional<Buckets> buckets,
             MemoryBudget memory,
             IntSupplier featureLevel,
+            InstantSource agreedTime,
             UnaryOperator<FunctionPort> functionCalls) {}
 
     /**
@@ -51,6 +54,7 @@ public record BackgroundParts(List<BackgroundPart> all, RegionLinks link) {
                         process.remoteRegions,
                         process.memory,
                         process.featureLevel,
+                        process.agreedTime,
                         routers::linkPorts);
         routers.useRemoteRegions(link::remoteRegionsFor);
 
@@ -60,6 +64,7 @@ public record BackgroundParts(List<BackgroundPart> all, RegionLinks link) {
                                 process.buckets,
                                 process.memory,
                                 process.featureLevel,
+                                process.agreedTime,
                                 routers::triggerPorts)
                         .calling(process.functionCalls);
         routers.enableTriggers(process.functions, process.buckets, triggers::refreshMappings);

@@ -46,6 +46,7 @@ import dev.stator.server.startup.launch.StartException;
 import dev.stator.storagenode.partition.MemoryState;
 import io.netty.channel.DefaultEventLoop;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -135,6 +136,7 @@ final class EmbeddedRegion {
                                 process.buckets,
                                 process.memory,
                                 () -> FeatureLevel.HIGHEST,
+                                InstantSource.system(),
                                 process.faults::duplicating));
         process.heap.ifPresent(routers::guard);
         process.faults.addRegion(
@@ -294,7 +296,8 @@ final class EmbeddedRegion {
                         false,
                         List::of),
                 initialCluster.clusterId(),
-                process.settings.get(Setting.ALARM_WEBHOOKS));
+                process.settings.get(Setting.ALARM_WEBHOOKS),
+                InstantSource.system());
     }
 
     void addMetrics(Scrape ofProcess) {

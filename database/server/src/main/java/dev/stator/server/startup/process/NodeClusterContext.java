@@ -37,7 +37,7 @@ record NodeClusterContext(
 
     @Override
     public boolean mayLead() {
-        return clocks.isRight();
+        return clocks.mayLead();
     }
 
     @Override

@@ -271,6 +271,7 @@ final class NodeProcess implements RunningServer {
                         resources.buckets(),
                         resources.memory(),
                         member::featureLevel,
+                        clocks.agreed(),
                         UnaryOperator.identity());
         return Optional.of(BackgroundParts.create(member.routers(), environment));
     }
@@ -379,7 +380,8 @@ final class NodeProcess implements RunningServer {
                         mayFollowOlderVersion,
                         health::unreachable),
                 initialCluster.clusterId(),
-                settings.get(Setting.ALARM_WEBHOOKS));
+                settings.get(Setting.ALARM_WEBHOOKS),
+                clocks.agreed());
     }
 
     private void startCanaries(Canaries part, ClientListener server, HealthMonitor health) {

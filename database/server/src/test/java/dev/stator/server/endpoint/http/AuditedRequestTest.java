@@ -20,6 +20,7 @@ import dev.stator.server.security.sts.Sessions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -60,7 +61,9 @@ class AuditedRequestTest {
                         List.of(),
                         () -> Sessions.NONE,
                         log);
-        server = HttpServer.start(config, SigV4Verifier.permissive(), held::add);
+        server =
+                HttpServer.start(
+                        config, SigV4Verifier.permissive(InstantSource.system()), held::add);
     }
 
     @AfterEach

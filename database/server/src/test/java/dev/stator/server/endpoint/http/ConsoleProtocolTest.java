@@ -13,6 +13,7 @@ import dev.stator.server.security.sts.Sessions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.MatchResult;
@@ -54,7 +55,8 @@ class ConsoleProtocolTest {
                         List.of(),
                         () -> Sessions.NONE,
                         AuditLog.OFF);
-        return HttpServer.start(config, SigV4Verifier.permissive(), Servers.ECHO);
+        return HttpServer.start(
+                config, SigV4Verifier.permissive(InstantSource.system()), Servers.ECHO);
     }
 
     private static String get(String path, String headers) {

@@ -12,6 +12,7 @@ import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -37,7 +38,9 @@ class CountedRequestsTest {
     void start() throws IOException {
         var limits = new HttpServerConfig.Limits(100, 2 << 20, 4_096, 2_048, 4, 64 << 10);
         var config = new HttpServerConfig("127.0.0.1", 0, 1, "us-west-2", limits, Servers.TIMEOUTS);
-        server = HttpServer.start(config, SigV4Verifier.permissive(), held::add);
+        server =
+                HttpServer.start(
+                        config, SigV4Verifier.permissive(InstantSource.system()), held::add);
         server.countInto(monitor.measurements());
     }
 

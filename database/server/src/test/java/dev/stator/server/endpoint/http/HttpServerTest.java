@@ -18,6 +18,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -126,8 +127,11 @@ class HttpServerTest {
     void aPortInUseIsNamed() throws Exception {
         try (HttpServer server = Servers.start(Servers.ECHO)) {
             HttpServerConfig same = HttpServerConfig.local(server.address().getPort());
-            assertThatThrownBy(
-                            () -> HttpServer.start(same, SigV4Verifier.permissive(), Servers.ECHO))
+            assertThatThrownBy(() ->
+                            HttpServer.start(
+                                    same,
+                                    SigV4Verifier.permissive(InstantSource.system()),
+                                    Servers.ECHO))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("cannot listen on 127.0.0.1:" + same.port());
         }

@@ -13,6 +13,7 @@ import dev.stator.server.security.signature.SigV4Verifier;
 import dev.stator.server.security.sts.Sessions;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -57,7 +58,7 @@ class LambdaProtocolTest {
                                 List.of(),
                                 () -> Sessions.NONE,
                                 AuditLog.OFF),
-                        SigV4Verifier.permissive(),
+                        SigV4Verifier.permissive(InstantSource.system()),
                         call -> {
                             requests.add(call.request());
                             call.answer(new MappingRequest.Tagged());

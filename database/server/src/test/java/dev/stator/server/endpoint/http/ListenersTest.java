@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.InstantSource;
 import org.junit.jupiter.api.Test;
 
 /** Localhost is two addresses. */
@@ -19,7 +20,8 @@ class ListenersTest {
         HttpServerConfig config =
                 new HttpServerConfig(
                         "localhost", port, 1, "us-west-2", Servers.LIMITS, Servers.TIMEOUTS);
-        return HttpServer.start(config, SigV4Verifier.permissive(), Servers.ECHO);
+        return HttpServer.start(
+                config, SigV4Verifier.permissive(InstantSource.system()), Servers.ECHO);
     }
 
     private static InetAddress address(String literal) throws IOException {

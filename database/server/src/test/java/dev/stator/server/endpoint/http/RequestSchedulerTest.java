@@ -57,7 +57,7 @@ class RequestSchedulerTest {
     void start() throws IOException {
         var limits = new HttpServerConfig.Limits(100, BEYOND_MEMORY, 4_096, 2_048, 4, 32 << 20);
         var config = new HttpServerConfig("127.0.0.1", 0, 1, "us-west-2", limits, Servers.TIMEOUTS);
-        var verifier = SigV4Verifier.permissive().with(CanaryKey.random(), InstantSource.system());
+        var verifier = SigV4Verifier.permissive(InstantSource.system()).with(CanaryKey.random());
         server = HttpServer.start(config, verifier, new Handler());
         small = connect();
         small.exchange(ofAccount(1, RawClient.listTables("one")));

@@ -4,6 +4,7 @@ import dev.stator.router.operations.tables.ListTablesRequest;
 import dev.stator.server.security.signature.SigV4Verifier;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 
@@ -39,6 +40,6 @@ final class Servers {
             throws IOException {
         HttpServerConfig config =
                 new HttpServerConfig("127.0.0.1", 0, 2, "us-west-2", limits, timeouts);
-        return HttpServer.start(config, SigV4Verifier.permissive(), handler);
+        return HttpServer.start(config, SigV4Verifier.permissive(InstantSource.system()), handler);
     }
 }

@@ -20,6 +20,7 @@ import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -67,7 +68,10 @@ class TlsTest {
                         "127.0.0.1", 0, 1, "us-west-2", Servers.LIMITS, Servers.TIMEOUTS);
         server =
                 HttpServer.start(
-                        config, Optional.of(identity), SigV4Verifier.permissive(), Servers.ECHO);
+                        config,
+                        Optional.of(identity),
+                        SigV4Verifier.permissive(InstantSource.system()),
+                        Servers.ECHO);
     }
 
     @AfterAll
@@ -151,7 +155,7 @@ class TlsTest {
                 HttpServer.start(
                         config,
                         Optional.of(new TlsIdentity(first)),
-                        SigV4Verifier.permissive(),
+                        SigV4Verifier.permissive(InstantSource.system()),
                         large)) {
             for (int i = 0; i < 5; i++) {
                 try (SSLSocket socket = connect(first, busy)) {

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -45,7 +46,9 @@ class AlarmWebhookTest {
         receiver.start();
         int port = receiver.getAddress().getPort();
         URI url = URI.create("http://me:secret@127.0.0.1:%d/api/v2/alerts".formatted(port));
-        webhook = new AlarmWebhook(url, Map.of("node", "alpha"), () -> alarms);
+        webhook =
+                new AlarmWebhook(
+                        url, Map.of("node", "alpha"), () -> alarms, InstantSource.system());
     }
 
     @AfterEach
@@ -77,6 +80,17 @@ class AlarmWebhookTest {
         assertThat(posts.getLast()).contains("'endsAt':'1970-01-01T00:00:33Z'");
         webhook.check(64_000);
         assertThat(posts).hasSize(5).last().isEqualTo("[]");
+    }
+
+    @Test
+    void anAlarmThatAFastClockHasDatedNeitherStartsNorEndsInTheFuture() {
+        alarms = List.of(diskLow(0));
+        webhook.check(0);
+        assertThat(posts.getLast())
+                .contains("'startsAt':'1970-01-01T00:00:00Z','endsAt':'1970-01-01T00:04:00Z'");
+        alarms = List.of(diskLow(900_000));
+        webhook.check(2_000);
+        assertThat(posts.getLast()).contains("'endsAt':'1970-01-01T00:00:02Z'");
     }
 
     @Test

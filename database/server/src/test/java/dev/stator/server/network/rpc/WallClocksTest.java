@@ -153,11 +153,33 @@ class WallClocksTest {
 
     @Test
     void whoSaysNothingAnyMoreDoesNotCount() {
-        hear(A, 9_000);
+        hear(A, 0);
         hear(B, 9_000);
         nanos += TimeUnit.SECONDS.toNanos(20);
-        hear(A, 9_000);
+        hear(A, 30_000);
         assertThat(clocks.isRight()).isTrue();
+    }
+
+    @Test
+    void aWrongClockStaysWrongBesideOneOtherUntilTheyAgree() {
+        hear(A, -9_000);
+        hear(B, -9_000);
+        assertThat(clocks.mayLead()).isFalse();
+
+        nanos += TimeUnit.SECONDS.toNanos(20);
+        hear(A, -9_000);
+        assertThat(clocks.offMillis()).isEqualTo(9_000);
+        assertThat(clocks.leaderMillis(11)).isEqualTo(wallMillis - 9_000);
+        assertThat(clocks.mayLead()).isTrue();
+
+        clocks.onReading(B, new WallClocks(() -> wallMillis - 9_000, () -> nanos).readingFor(A));
+        assertThat(clocks.offMillis()).as("B is back, and has not answered").isEqualTo(9_000);
+
+        wallMillis -= 9_000;
+        hear(A, 0);
+        nanos += TimeUnit.SECONDS.toNanos(20);
+        hear(A, 60_000);
+        assertThat(clocks.agreedMillis()).as("now it may be the other one").isEqualTo(wallMillis);
     }
 
     @Test

@@ -92,7 +92,7 @@ class RemoteRegionClientTest {
     }
 
     private URI startServer() throws IOException {
-        return startServer(Optional.empty(), SigV4Verifier.permissive());
+        return startServer(Optional.empty(), SigV4Verifier.permissive(InstantSource.system()));
     }
 
     private URI startServer(Optional<TlsIdentity> tls, SigV4Verifier ofClients) throws IOException {
@@ -490,7 +490,9 @@ class RemoteRegionClientTest {
     void tlsNeedsTheNamedAuthority(@TempDir Path directory) throws Exception {
         TlsFiles files = Certificates.make(directory, "west", "EC");
         URI startServer =
-                startServer(Optional.of(new TlsIdentity(files)), SigV4Verifier.permissive());
+                startServer(
+                        Optional.of(new TlsIdentity(files)),
+                        SigV4Verifier.permissive(InstantSource.system()));
         SSLSocketFactory trust =
                 CertificateFile.trusting(
                         CertificateFile.parse(files.certificateText(), files.certificate()));

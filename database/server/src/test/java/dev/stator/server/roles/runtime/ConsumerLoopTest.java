@@ -6,13 +6,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.protocol.alarms.AlarmKind;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.replication.Invariants;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class ConsumerLoopTest {
     private final ConsumerLoop loop =
-            new ConsumerLoop("triggers", () -> FeatureLevel.HIGHEST, _ -> _ -> (_, _, _, _) -> {});
+            new ConsumerLoop(
+                    "triggers",
+                    () -> FeatureLevel.HIGHEST,
+                    InstantSource.fixed(Instant.ofEpochMilli(42)),
+                    _ -> _ -> (_, _, _, _) -> {});
 
     @AfterEach
     void close() {
@@ -26,6 +32,11 @@ class ConsumerLoopTest {
     }
 
     /** Routers and functions give their answers to the thread directly. */
+    @Test
+    void theAgeOfRecordsIsTakenFromTheAgreedTime() {
+        assertThat(loop.wallMillis()).isEqualTo(42);
+    }
+
     @Test
     void aViolatedInvariantInAnAnswerStopsTheConsumerAndRaisesAnAlarm() throws Exception {
         assertThat(runsTasks()).isTrue();

@@ -58,7 +58,14 @@ class FullStoreTest implements StoreLoop.Listener, RecordLog.Listener {
         diskFullRetry.setWaiting(true);
         StoreLoop.Stores usual = StoreLoopTest.stores(store, StoreLoopTest.changes());
         var stores = new StoreLoop.Stores(store, usual.changes(), usual.backlog(), diskFullRetry);
-        loop = new StoreLoop("store", stores, StoreLoopTest.bounds(0), this, failure::complete);
+        loop =
+                new StoreLoop(
+                        "store",
+                        stores,
+                        StoreLoopTest.bounds(0),
+                        System::currentTimeMillis,
+                        this,
+                        failure::complete);
         store.flushes.release(1_000);
         loop.start();
     }

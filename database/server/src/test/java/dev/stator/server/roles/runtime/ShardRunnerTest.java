@@ -98,6 +98,7 @@ class ShardRunnerTest {
                         "store",
                         stores,
                         StoreLoopTest.bounds(StoreLoop.GATHER_NANOS_MAX),
+                        System::currentTimeMillis,
                         this,
                         failure::complete);
 

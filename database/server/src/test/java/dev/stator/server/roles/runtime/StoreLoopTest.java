@@ -103,6 +103,7 @@ class StoreLoopTest {
                 "store",
                 stores,
                 bounds(gatherNanosMax),
+                System::currentTimeMillis,
                 new StoreLoop.Listener() {
                     @Override
                     public void applied(int shard, Map<GroupId, Long> lsns) {

@@ -78,6 +78,7 @@ class StoreNotificationsTest {
                         "store",
                         StoreLoopTest.stores(store, StoreLoopTest.changes()),
                         StoreLoopTest.bounds(StoreLoop.GATHER_NANOS_MAX),
+                        System::currentTimeMillis,
                         monitor,
                         failure::complete);
         loop.start();

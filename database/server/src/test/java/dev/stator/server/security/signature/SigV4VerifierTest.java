@@ -12,6 +12,7 @@ import dev.stator.server.security.signature.TestSigner.Signing;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -318,7 +319,8 @@ class SigV4VerifierTest {
             headers.add("Authorization", authorization);
         }
         assertThat(refusal(strict(), message(uri, headers))).isEqualTo(error);
-        assertThat(refusal(SigV4Verifier.permissive(), message(uri, headers))).isEqualTo(error);
+        assertThat(refusal(SigV4Verifier.permissive(InstantSource.system()), message(uri, headers)))
+                .isEqualTo(error);
     }
 
     /** Authorization header, error. */
@@ -413,16 +415,21 @@ class SigV4VerifierTest {
                 headers(
                         "AWS4-HMAC-SHA256 Credential=some-key/1/mars/x/y, SignedHeaders=a,"
                                 + " Signature=b");
-        assertThat(SigV4Verifier.permissive().verify(message("/", headers)))
+        assertThat(SigV4Verifier.permissive(InstantSource.system()).verify(message("/", headers)))
                 .isEqualTo(new CallerIdentity("123456789012", "some-key", "mars", true));
         headers.set(
                 "Authorization",
                 "AWS4-HMAC-SHA256 Credential=000000000007/1/mars/x/y, SignedHeaders=a, Signature=b");
-        assertThat(SigV4Verifier.permissive().verify(message("/", headers)).accountId())
+        assertThat(
+                        SigV4Verifier.permissive(InstantSource.system())
+                                .verify(message("/", headers))
+                                .accountId())
                 .isEqualTo("000000000007");
         headers.set(
                 "Authorization", "AWS4-HMAC-SHA256 Credential=a/b, SignedHeaders=a, Signature=b");
-        assertThatThrownBy(() -> SigV4Verifier.permissive().verify(message("/", headers)))
+        assertThatThrownBy(() ->
+                        SigV4Verifier.permissive(InstantSource.system())
+                                .verify(message("/", headers)))
                 .isInstanceOf(ApiException.class)
                 .hasMessageStartingWith("Credential must have exactly 5");
     }

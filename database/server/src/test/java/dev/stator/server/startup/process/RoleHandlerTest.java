@@ -25,6 +25,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -67,6 +68,9 @@ class RoleHandlerTest {
                         roles.handle(call);
                     }
                 };
-        return HttpServer.start(HttpServerConfig.local(0), SigV4Verifier.permissive(), handler);
+        return HttpServer.start(
+                HttpServerConfig.local(0),
+                SigV4Verifier.permissive(InstantSource.system()),
+                handler);
     }
 }
