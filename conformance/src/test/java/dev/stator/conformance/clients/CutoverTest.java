@@ -198,9 +198,10 @@ class CutoverTest extends TwoServers {
         run("cutover", "--no-compare", "--timeout=1").endsWith(1, "There was no cut-over");
         source.put("1", 1);
         from.operations().clear();
-        disableTheStreamOnceTheCutoverHasBegun();
 
-        run("cutover", "--no-compare").endsWith(0, "before its stream was disabled");
+        ToolRun cutover = run("cutover", "--no-compare").says("StreamEnabled=false");
+        disableTheStream();
+        cutover.endsWith(0, "before its stream was disabled");
 
         assertThat(from.operations()).doesNotContain("Scan");
         assertThat(target.items()).isEqualTo(source.items());
@@ -230,7 +231,7 @@ class CutoverTest extends TwoServers {
         source.put("1", 1);
         withholdRecords();
         disableTheStreamOnceTheCutoverHasBegun();
-        run("cutover", "--no-compare", "--timeout=3").endsWith(1, "has not caught up");
+        run("cutover", "--no-compare").endsWith(1, "is disabled already", "There was no cut-over");
         from.pass("GetRecords");
         to.pass("TagResource");
         source.put("2", 2);
@@ -244,6 +245,14 @@ class CutoverTest extends TwoServers {
                                 .streamSpecification(stream ->
                                         stream.streamEnabled(true).streamViewType("NEW_IMAGE")));
         run("cutover", "--no-compare").endsWith(1, "was disabled for a while");
+    }
+
+    @Test
+    void aTargetWithATimeToLiveOfItsOwnNeedsTheComparison() throws Exception {
+        follow();
+        target.expireBy("expires");
+
+        run("cutover", "--no-compare").endsWith(1, "may have deleted items that the source keeps");
     }
 
     @Test

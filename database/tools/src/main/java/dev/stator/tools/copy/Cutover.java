@@ -98,18 +98,22 @@ public final class Cutover {
                     "the copy is not yet following the stream; let it catch up first");
         }
         if (!compares) {
-            checkStreamIsUnbroken(pair.source, saved.get().stream().orElseThrow());
+            checkStreamIsUnbroken(pair.source.description(), saved.get().stream().orElseThrow());
+            if (Expiry.of(pair).targetHasOwnRule()) {
+                throw new TransferException(
+                        "the target's time to live may have deleted items that the source keeps. Cut over without --no-compare");
+            }
         }
     }
 
-    private static void checkStreamIsUnbroken(RemoteTable source, StreamPosition followed)
+    private static void checkStreamIsUnbroken(Json source, StreamPosition followed)
             throws TransferException {
-        if (!TableKeys.hasStream(source.description())) {
+        if (!TableKeys.hasStream(source)) {
             throw new TransferException(
                     "the source's stream is disabled already, so it cannot show what was written since."
                             + " Cut over without --no-compare");
         }
-        if (!followed.arn().equals(source.description().member("LatestStreamArn").text())) {
+        if (!followed.arn().equals(source.member("LatestStreamArn").text())) {
             throw new TransferException(
                     "the source's stream was disabled for a while. Let 'stator copy --follow' catch up, or cut over without --no-compare");
         }
@@ -226,6 +230,8 @@ public final class Cutover {
     private String awaitEnd() throws IOException, InterruptedException, TransferException {
         Follower follower = new Follower(pair, writer, state, start);
         awaitQuiet(follower);
+        // A stream that was disabled under a writer is quiet too.
+        checkStreamIsUnbroken(pair.source.describe(), start.stream().orElseThrow());
         long writes = follower.applicationWrites();
         pair.progress.note(
                 ("now disable the source's stream: aws dynamodb update-table --table-name %s"

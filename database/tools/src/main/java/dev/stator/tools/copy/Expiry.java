@@ -39,12 +39,17 @@ record Expiry(
                         pair.target.expiryAttribute(),
                         pair.source.clock(),
                         pair.target.clock());
-        if (expiry.ofTarget.isPresent() && !expiry.ofTarget.equals(expiry.ofSource)) {
+        if (expiry.targetHasOwnRule()) {
             pair.progress.note(
                     "the target has time to live by the attribute %s, and the source has not; items that only the target expires count as differences"
-                            .formatted(DisplayText.names(List.of(expiry.ofTarget.get()))));
+                            .formatted(DisplayText.names(List.of(expiry.ofTarget.orElseThrow()))));
         }
         return expiry;
+    }
+
+    /** Returns whether the target may delete items that the source keeps. */
+    boolean targetHasOwnRule() {
+        return ofTarget.isPresent() && !ofTarget.equals(ofSource);
     }
 
     boolean explains(ItemPair items) {
