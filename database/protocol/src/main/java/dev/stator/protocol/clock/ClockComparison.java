@@ -17,7 +17,7 @@ import java.util.function.ToLongFunction;
  * also limits the earlier ones of the other kind, so a jump counts with the next message.
  *
  * <p>Two nodes alone cannot tell whose clock is wrong. But a node that a majority has found wrong
- * knows it, and follows the one node that is left until their clocks agree.
+ * knows it, and follows the one node that is left until their clocks agree, or its own is set.
  */
 public final class ClockComparison {
     public static final long SEND_EVERY_MILLIS = 2_000;
@@ -32,7 +32,11 @@ public final class ClockComparison {
     /** This node's wall clock minus its monotonic clock, at the last reading for each node. */
     private final Map<NodeId, Long> sentOffsets = new TreeMap<>();
 
-    private boolean wasWrong;
+    /** The sign of this clock's error at the last comparison, or zero if it was right. */
+    private int errorSign;
+
+    /** This node's wall clock minus its monotonic clock, at the last comparison. */
+    private long lastOffsetMillis;
 
     /** The last lower bounds of some value. */
     private static final class LowerBounds {
@@ -64,8 +68,10 @@ public final class ClockComparison {
             return above.best();
         }
 
-        boolean isBounded() {
-            return lowest() > -Long.MAX_VALUE && negatedHighest() > -Long.MAX_VALUE;
+        /** A node that has just returned bounds its clock on one side only. */
+        boolean canShow(int errorSign) {
+            return errorSign == 0
+                    || (errorSign < 0 ? lowest() : negatedHighest()) > -Long.MAX_VALUE;
         }
 
         long negatedHighest() {
@@ -110,12 +116,16 @@ public final class ClockComparison {
 
     /** Returns the bounds that the messages so far prove for a majority of the clocks. */
     public ClockMajority majority(long wallMillis, long monotonicMillis) {
-        // A node that has just returned bounds nothing in one direction, so any clock would pass.
+        long offsetMillis = wallMillis - monotonicMillis;
+        if (Math.abs(offsetMillis - lastOffsetMillis) > ClockMajority.TOLERANCE_MILLIS) {
+            errorSign = 0;
+        }
+        lastOffsetMillis = offsetMillis;
         List<Peer> others =
-                peers.values().stream().filter(peer -> !wasWrong || peer.isBounded()).toList();
+                peers.values().stream().filter(peer -> peer.canShow(errorSign)).toList();
         int clocks = others.size() + 1;
         boolean isPair = clocks == 2;
-        Bounds most = boundsOf(others, isPair && wasWrong ? 1 : clocks / 2 + 1);
+        Bounds most = boundsOf(others, isPair && errorSign != 0 ? 1 : clocks / 2 + 1);
         var majority =
                 new ClockMajority(
                         most,
@@ -124,7 +134,7 @@ public final class ClockComparison {
                         most.offMillis(wallMillis, monotonicMillis),
                         isPair);
         if (!others.isEmpty()) {
-            wasWrong = !majority.isRight();
+            errorSign = majority.isRight() ? 0 : Long.signum(majority.offMillis());
         }
         return majority;
     }

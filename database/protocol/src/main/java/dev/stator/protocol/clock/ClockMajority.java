@@ -20,7 +20,7 @@ public record ClockMajority(
     public static final ClockMajority NONE =
             new ClockMajority(Bounds.NONE, Bounds.NONE, 0, 0, false);
 
-    private static final long TOLERANCE_MILLIS =
+    static final long TOLERANCE_MILLIS =
             TimeUnit.MICROSECONDS.toMillis(TimeRecord.TOLERANCE_MICROS);
 
     /**
@@ -66,7 +66,14 @@ public record ClockMajority(
 
     /** Returns how far half of all clocks are ahead of a time, or zero if that is tolerated. */
     public long disputedMillis(long wallMillis, long monotonicMillis) {
-        long off = monotonicMillis < untilMillis ? half.offMillis(wallMillis, monotonicMillis) : 0;
-        return Math.abs(off) > TOLERANCE_MILLIS ? -off : 0;
+        if (monotonicMillis >= untilMillis) {
+            return 0;
+        }
+        long off = half.offMillis(wallMillis, monotonicMillis);
+        if (Math.abs(off) > TOLERANCE_MILLIS) {
+            return -off;
+        }
+        // Where this node follows the only other one, its own clock is the other half.
+        return isPair && !isRight() ? offMillis : 0;
     }
 }

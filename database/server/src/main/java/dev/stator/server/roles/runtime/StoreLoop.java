@@ -301,7 +301,7 @@ public final class StoreLoop implements AutoCloseable {
      * Adds an entry to the change log at once, so that it can be read. The group's thread calls it.
      */
     public void log(GroupId group, LogEntry entry) {
-        changes.add(group, entry, agreedMillis.getAsLong());
+        changes.add(group, entry, System.currentTimeMillis());
     }
 
     /** Returns the heap that a batch retains. A value counts with its whole backing array. */
@@ -629,7 +629,8 @@ public final class StoreLoop implements AutoCloseable {
      */
     private void cleanUp() throws IOException {
         Set<Long> hosted = store.appliedPositions().keySet();
-        long now = agreedMillis.getAsLong();
+        // A clock that has jumped ahead must delete nothing.
+        long now = Math.min(System.currentTimeMillis(), agreedMillis.getAsLong());
         // First, since the others may need the space that it frees.
         backlog.cleanUp(now, listener.spareBytes());
         if (listener.hasSpaceToFlush()) {

@@ -167,9 +167,12 @@ class WallClocksTest {
         assertThat(clocks.mayLead()).isFalse();
 
         nanos += TimeUnit.SECONDS.toNanos(20);
+        wallMillis += 20_000;
         hear(A, -9_000);
         assertThat(clocks.offMillis()).isEqualTo(9_000);
         assertThat(clocks.leaderMillis(11)).isEqualTo(wallMillis - 9_000);
+        assertThat(clocks.disputedMillis(11)).isEqualTo(9_000);
+        assertThat(clocks.disputedMillis(10)).isEqualTo(-9_000);
         assertThat(clocks.mayLead()).isTrue();
 
         clocks.onReading(B, new WallClocks(() -> wallMillis - 9_000, () -> nanos).readingFor(A));
@@ -180,6 +183,31 @@ class WallClocksTest {
         nanos += TimeUnit.SECONDS.toNanos(20);
         hear(A, 60_000);
         assertThat(clocks.agreedMillis()).as("now it may be the other one").isEqualTo(wallMillis);
+    }
+
+    @Test
+    void aClockThatIsSetNoLongerFollowsTheOnlyOtherOne() {
+        hear(A, -9_000);
+        hear(B, -9_000);
+        nanos += TimeUnit.SECONDS.toNanos(20);
+        wallMillis += 20_000;
+        hear(A, -60_000);
+        assertThat(clocks.isRight()).isFalse();
+
+        wallMillis -= 9_000;
+        hear(A, -51_000);
+
+        assertThat(clocks.agreedMillis()).isEqualTo(wallMillis);
+    }
+
+    @Test
+    void answersAloneKeepAFastClockWrong() {
+        WallClocks other = new WallClocks(() -> wallMillis - 9_000, () -> nanos);
+        clocks.onAnswer(A, other.onReading(B, clocks.readingFor(A)));
+        for (int i = 0; i < 3; i++) {
+            clocks.onAnswer(B, other.onReading(A, clocks.readingFor(B)));
+            assertThat(clocks.offMillis()).isEqualTo(9_000);
+        }
     }
 
     @Test
