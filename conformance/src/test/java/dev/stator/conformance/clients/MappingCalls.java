@@ -25,33 +25,31 @@ public record MappingCalls(URI endpoint) {
                 {"EventSourceArn": "%s", "FunctionName": "%s", "StartingPosition": "TRIM_HORIZON"}
                 """
                         .formatted(streamArn, function);
-        send(HttpRequest.newBuilder().POST(HttpRequest.BodyPublishers.ofString(body)), 202);
+        HttpResponse<String> answer =
+                send(HttpRequest.newBuilder().POST(HttpRequest.BodyPublishers.ofString(body)));
+        // An attempt that has timed out may have created it.
+        assertThat(answer.statusCode()).as(answer.body()).isIn(202, 409);
     }
 
     /** Returns the array of all mappings. */
     public JsonNode list() {
-        return send(HttpRequest.newBuilder(), 200).required("EventSourceMappings");
+        HttpResponse<String> answer = send(HttpRequest.newBuilder());
+        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+        return Receiver.JSON.readTree(answer.body()).required("EventSourceMappings");
     }
 
-    private JsonNode send(HttpRequest.Builder request, int status) {
+    /** Retries the server's errors, as an SDK does. A busy cluster gives some. */
+    private HttpResponse<String> send(HttpRequest.Builder request) {
         request.uri(endpoint.resolve("/2015-03-31/event-source-mappings"))
                 .version(HttpClient.Version.HTTP_1_1)
                 .header("X-Amz-Date", "20300101T000000Z")
                 .header("Authorization", ANY_KEY);
         try (HttpClient client = HttpClient.newHttpClient()) {
-            HttpResponse<String> answer =
-                    await().atMost(RETRY_TIME_MAX)
-                            .pollDelay(Duration.ZERO)
-                            .until(
-                                    () -> client.send(request.build(), ofString()),
-                                    MappingCalls::isFinal);
-            assertThat(answer.statusCode()).as(answer.body()).isEqualTo(status);
-            return Receiver.JSON.readTree(answer.body());
+            return await().atMost(RETRY_TIME_MAX)
+                    .pollDelay(Duration.ZERO)
+                    .until(
+                            () -> client.send(request.build(), ofString()),
+                            answer -> answer.statusCode() < 500);
         }
-    }
-
-    /** A busy cluster asks to try again while it creates the table of mappings, and an SDK does. */
-    private static boolean isFinal(HttpResponse<String> answer) {
-        return answer.statusCode() != 503 || !answer.body().contains("Nothing was done");
     }
 }
