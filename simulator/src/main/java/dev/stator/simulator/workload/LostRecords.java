@@ -145,7 +145,20 @@ public final class LostRecords {
                                             : "and no error"));
         }
         checkCounted(deletes, mayLose);
-        await(() -> StreamRepairChecker.isRepaired(cluster), "health does not pass again");
+        awaitRepair();
+    }
+
+    /** A node that has lost the records of all its groups fetches them for minutes. */
+    private void awaitRepair() {
+        BooleanSupplier isRepaired = () -> StreamRepairChecker.isRepaired(cluster);
+        while (!isRepaired.getAsBoolean()) {
+            long before = StreamRepairChecker.recordsOfLacking(cluster);
+            simulation.runUntil(isRepaired, STEP_NANOS_MAX);
+            require(
+                    isRepaired.getAsBoolean()
+                            || StreamRepairChecker.recordsOfLacking(cluster) != before,
+                    "health does not pass again");
+        }
     }
 
     private static boolean isOf(TableDescriptor table, GroupId group) {
