@@ -58,6 +58,7 @@ public final class LostRecords {
     private static final long SECOND = 1_000_000_000L;
     private static final long STEP_NANOS_MAX = 90 * SECOND;
     private static final long POLL_NANOS = SECOND / 4;
+    private static final int REPAIR_STEPS_MAX = 5;
     private static final int ROUNDS = 3;
     private static final int WRITES_A_ROUND = 12;
     private static final int PADDING_BYTES = 1_500;
@@ -151,12 +152,13 @@ public final class LostRecords {
     /** A node that has lost the records of all its groups fetches them for minutes. */
     private void awaitRepair() {
         BooleanSupplier isRepaired = () -> StreamRepairChecker.isRepaired(cluster);
-        while (!isRepaired.getAsBoolean()) {
+        for (int steps = 1; !isRepaired.getAsBoolean(); steps++) {
             long before = StreamRepairChecker.recordsOfLacking(cluster);
             simulation.runUntil(isRepaired, STEP_NANOS_MAX);
             require(
                     isRepaired.getAsBoolean()
-                            || StreamRepairChecker.recordsOfLacking(cluster) != before,
+                            || (steps < REPAIR_STEPS_MAX
+                                    && StreamRepairChecker.recordsOfLacking(cluster) != before),
                     "health does not pass again");
         }
     }
