@@ -7,19 +7,23 @@ public sealed interface Pacing {
     /** When the request of that number is due, the first being 0. */
     long dueNanos(long number, long nowNanos);
 
-    /** How many requests are due before that time; a closed loop's are due when they are sent. */
-    long dueBefore(long nanos, long sent);
+    /**
+     * Returns how many requests are due before that time, and at least those that were sent. It
+     * counts by {@link #dueNanos}, since a formula of its own would round differently.
+     */
+    default long dueBefore(long nanos, long sent) {
+        long count = sent;
+        while (dueNanos(count, nanos) < nanos) {
+            count++;
+        }
+        return count;
+    }
 
     /** A connection sends its next request when it has the answer to the last one. */
     record ClosedLoop() implements Pacing {
         @Override
         public long dueNanos(long number, long nowNanos) {
             return nowNanos;
-        }
-
-        @Override
-        public long dueBefore(long nanos, long sent) {
-            return sent;
         }
     }
 
@@ -44,12 +48,6 @@ public sealed interface Pacing {
         @Override
         public long dueNanos(long number, long nowNanos) {
             return (long) ((number + offset) * (TimeUnit.SECONDS.toNanos(1) / requestsPerSecond));
-        }
-
-        @Override
-        public long dueBefore(long nanos, long sent) {
-            return (long)
-                    Math.ceil(nanos * (requestsPerSecond / TimeUnit.SECONDS.toNanos(1)) - offset);
         }
     }
 }

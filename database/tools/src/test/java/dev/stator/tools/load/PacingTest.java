@@ -23,6 +23,15 @@ class PacingTest {
     }
 
     @Test
+    void aRequestThatIsDueExactlyAtTheEndIsNotDueBeforeIt() {
+        Pacing pacing = new Pacing.OpenLoop(5_000);
+        long end = TimeUnit.SECONDS.toNanos(10);
+
+        assertThat(pacing.dueNanos(50_000, 0)).isEqualTo(end);
+        assertThat(pacing.dueBefore(end, 50_000)).isEqualTo(50_000);
+    }
+
+    @Test
     void aClosedLoopIsDueWhenItIsSent() {
         Pacing pacing = new Pacing.ClosedLoop();
         assertThat(pacing.dueNanos(9, 77)).isEqualTo(77);
