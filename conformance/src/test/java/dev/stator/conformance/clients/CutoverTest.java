@@ -14,6 +14,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
 /** {@code stator cutover}, the way back, and what protects the live table. */
@@ -253,6 +255,37 @@ class CutoverTest extends TwoServers {
         target.expireBy("expires");
 
         run("cutover", "--no-compare").endsWith(1, "may have deleted items that the source keeps");
+
+        source.expireBy("expires");
+        run("cutover", "--no-compare").endsWith(1, "has had a time to live of its own");
+    }
+
+    @Test
+    void aTimeToLiveThatTheTargetGetsDuringTheWaitNeedsTheComparison() throws Exception {
+        follow();
+        ToolRun cutover = run("cutover", "--no-compare").says("StreamEnabled=false");
+
+        target.expireBy("expires");
+        disableTheStream();
+
+        cutover.endsWith(
+                1, "may have deleted items that the source keeps", "There was no cut-over");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"cutover, --timeout=6, 1", "compare, --wait=0, 4"})
+    void aDifferenceThatWasSeenNeedsAnotherComparison(String finder, String flag, int exitCode)
+            throws Exception {
+        follow();
+        target.put("early", 1);
+        run(finder, flag).endsWith(exitCode, "only in the target");
+
+        run("cutover", "--no-compare").endsWith(1, "the tables have differed");
+
+        run("compare", "--wait=0", "--repair", "--yes").endsWith(0);
+        ToolRun cutover = run("cutover", "--no-compare").says("StreamEnabled=false");
+        disableTheStream();
+        cutover.endsWith(0);
     }
 
     @Test

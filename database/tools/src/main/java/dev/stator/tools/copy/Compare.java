@@ -110,8 +110,9 @@ public final class Compare {
 
     private Verdict report(Differences differences, String read)
             throws IOException, InterruptedException, TransferException {
-        differences.list(Long.MAX_VALUE, lines);
         Verdict verdict = verdictOf(differences);
+        DoubtedTarget.onCompared(pair, verdict == Verdict.DIFFERENT);
+        differences.list(Long.MAX_VALUE, lines);
         lines.accept(
                 switch (verdict) {
                     case EQUAL -> "the tables are equal (%s)".formatted(read);

@@ -85,7 +85,7 @@ public final class Cutover {
     }
 
     private static void checkFollowing(TablePair pair, Optional<Checkpoint> saved, boolean compares)
-            throws InterruptedException, TransferException {
+            throws IOException, InterruptedException, TransferException {
         pair.checkTargetIsNotLive(saved);
         if (saved.isEmpty() || !saved.get().isOf(pair)) {
             throw new TransferException(
@@ -99,10 +99,7 @@ public final class Cutover {
         }
         if (!compares) {
             checkStreamIsUnbroken(pair.source.description(), saved.get().stream().orElseThrow());
-            if (Expiry.of(pair).targetHasOwnRule()) {
-                throw new TransferException(
-                        "the target's time to live may have deleted items that the source keeps. Cut over without --no-compare");
-            }
+            DoubtedTarget.checkNoDoubt(pair);
         }
     }
 
@@ -260,6 +257,7 @@ public final class Cutover {
         if (!latest.isEmpty() && !latest.equals(start.stream().orElseThrow().arn())) {
             throw new RecordsLostException("it was disabled for a while");
         }
+        DoubtedTarget.checkNoDoubt(pair);
         return "the target has every write that the source took before its stream was disabled";
     }
 
@@ -280,6 +278,7 @@ public final class Cutover {
                 awaitQuiet(follower);
                 Comparison comparison = new Comparison(pair, Expiry.of(pair));
                 try (Differences differences = compare(comparison)) {
+                    DoubtedTarget.onCompared(pair, differences.size() > 0);
                     if (differences.size() > 0) {
                         awaitLateRecords(follower, comparison, differences);
                     } else if (hasWrites(follower.reader().position())) {
@@ -303,6 +302,7 @@ public final class Cutover {
             writer.settle(pair.progress);
             Comparison comparison = new Comparison(pair, Expiry.of(pair));
             try (Differences differences = compare(comparison)) {
+                DoubtedTarget.onCompared(pair, differences.size() > 0);
                 if (differences.size() > 0) {
                     throw unequal(comparison, differences);
                 }

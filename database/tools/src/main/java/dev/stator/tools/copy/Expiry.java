@@ -33,18 +33,22 @@ record Expiry(
     private static final long PAST_SECONDS_MAX = Duration.ofDays(5 * 365 + 2).toSeconds();
 
     static Expiry of(TablePair pair) throws InterruptedException, TransferException {
-        Expiry expiry =
-                new Expiry(
-                        pair.source.expiryAttribute(),
-                        pair.target.expiryAttribute(),
-                        pair.source.clock(),
-                        pair.target.clock());
+        Expiry expiry = quietly(pair);
         if (expiry.targetHasOwnRule()) {
             pair.progress.note(
                     "the target has time to live by the attribute %s, and the source has not; items that only the target expires count as differences"
                             .formatted(DisplayText.names(List.of(expiry.ofTarget.orElseThrow()))));
         }
         return expiry;
+    }
+
+    /** Like {@link #of}, without the warning. */
+    static Expiry quietly(TablePair pair) throws InterruptedException, TransferException {
+        return new Expiry(
+                pair.source.expiryAttribute(),
+                pair.target.expiryAttribute(),
+                pair.source.clock(),
+                pair.target.clock());
     }
 
     /** Returns whether the target may delete items that the source keeps. */
