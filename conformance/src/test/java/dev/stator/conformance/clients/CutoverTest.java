@@ -289,6 +289,91 @@ class CutoverTest extends TwoServers {
     }
 
     @Test
+    void onlyEqualTablesInTheCopysDirectionEndTheDoubt() throws Exception {
+        follow().close();
+        target.put("1", -1);
+        runBack("compare", "--wait=0").endsWith(4, "1 different");
+        run("cutover", "--no-compare").endsWith(1, "the tables have differed");
+
+        AtomicInteger version = new AtomicInteger();
+        from.on(
+                "BatchGetItem",
+                call -> {
+                    source.put("1", version.incrementAndGet());
+                    target.put("1", -version.incrementAndGet());
+                    return call.pass();
+                });
+        run("compare", "--wait=1").endsWith(5, "still changing");
+        from.pass("BatchGetItem");
+        source.put("1", 0);
+        target.put("1", 0);
+        runBack("compare").endsWith(0);
+
+        run("cutover", "--no-compare").endsWith(1, "the tables have differed");
+    }
+
+    /** The estimate before a comparison scans too, with one segment. */
+    private static boolean isOfComparison(ApiProxy.Call scan) {
+        return !scan.body().contains("\"TotalSegments\":1,");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"compare", "cutover"})
+    void aTimeToLiveThatAFailedComparisonHasSeenIsRemembered(String command) throws Exception {
+        follow();
+        target.expireBy("expires");
+        from.on(
+                "Scan",
+                call ->
+                        isOfComparison(call)
+                                ? ApiProxy.Answer.error(400, "AccessDeniedException")
+                                : call.pass());
+        run(command).endsWith(1, "the target has time to live");
+
+        source.expireBy("expires");
+
+        run("cutover", "--no-compare").endsWith(1, "has had a time to live of its own");
+    }
+
+    @Test
+    void aTimeToLiveThatEndsDuringAComparisonIsRemembered() throws Exception {
+        follow();
+        target.expireBy("expires");
+        AtomicBoolean isSet = new AtomicBoolean();
+        from.on(
+                "Scan",
+                call -> {
+                    if (isOfComparison(call) && !isSet.getAndSet(true)) {
+                        source.expireBy("expires");
+                    }
+                    return call.pass();
+                });
+        run("compare").endsWith(0);
+
+        run("cutover", "--no-compare").endsWith(1, "has had a time to live of its own");
+    }
+
+    @Test
+    void theWayBackRemembersATimeToLiveThatOnlyTheOldTableHad() throws Exception {
+        follow();
+        source.expireBy("expires");
+        run("cutover").endsWith(0);
+
+        target.expireBy("expires");
+
+        runBack("cutover", "--no-compare").endsWith(1, "has had a time to live of its own");
+    }
+
+    @Test
+    void aComparisonReportsEvenIfTheFolderCannotRecordIt() throws Exception {
+        follow();
+        target.put("early", 1);
+        Files.createDirectory(state().resolve("needs-comparison"));
+
+        run("compare", "--wait=0").endsWith(4, "only in the target", "cannot record it");
+    }
+
+    @Test
     void aComparisonWithoutAStreamSaysWhatItCannotSee() throws Exception {
         follow();
         disableTheStreamOnceTheCutoverHasBegun();

@@ -55,8 +55,13 @@ public final class Compare {
         pair.progress.note(
                 Estimate.of(pair.source).ofComparison(Estimate.of(pair.target), pair.plan));
         Comparison comparison = new Comparison(pair, Expiry.of(pair));
+        try {
+            DoubtedTarget.onExpirySeen(pair, comparison.expiry());
+        } catch (IOException e) {
+            tellOfFolder(e);
+        }
         try (Differences differences = comparison.lookAgain(comparison.run(), options.patience())) {
-            Verdict verdict = report(differences, comparison.summary());
+            Verdict verdict = report(comparison, differences, comparison.summary());
             if (verdict != Verdict.DIFFERENT || !options.repairs()) {
                 return verdict;
             }
@@ -95,7 +100,7 @@ public final class Compare {
                 writer.settle(pair.progress);
                 left = comparison.lookAgain(left, options.patience());
             }
-            return report(left, "the repaired items were read again");
+            return report(comparison, left, "the repaired items were read again");
         } finally {
             left.close();
         }
@@ -108,10 +113,14 @@ public final class Compare {
         return differences.size() == 0 ? Verdict.EQUAL : Verdict.UNDECIDED;
     }
 
-    private Verdict report(Differences differences, String read)
+    private Verdict report(Comparison comparison, Differences differences, String read)
             throws IOException, InterruptedException, TransferException {
         Verdict verdict = verdictOf(differences);
-        DoubtedTarget.onCompared(pair, verdict == Verdict.DIFFERENT);
+        try {
+            DoubtedTarget.onCompared(pair, comparison.expiry(), verdict);
+        } catch (IOException e) {
+            tellOfFolder(e);
+        }
         differences.list(Long.MAX_VALUE, lines);
         lines.accept(
                 switch (verdict) {
@@ -124,5 +133,12 @@ public final class Compare {
                                             DisplayText.counted(differences.size(), "item"), read);
                 });
         return verdict;
+    }
+
+    /** A comparison is of use even to a user who may not write to the copy's folder. */
+    private void tellOfFolder(IOException failure) {
+        pair.progress.note(
+                "'stator cutover --no-compare' will not know of this comparison, since %s cannot record it: %s"
+                        .formatted(pair.plan.state(), failure.getMessage()));
     }
 }

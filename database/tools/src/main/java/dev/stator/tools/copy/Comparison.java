@@ -50,6 +50,10 @@ final class Comparison {
         this.expiry = expiry;
     }
 
+    Expiry expiry() {
+        return expiry;
+    }
+
     /** Says what was read, and how many items have expired in one table only. */
     String summary() {
         return String.format(

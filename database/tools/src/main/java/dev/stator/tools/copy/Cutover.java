@@ -153,6 +153,10 @@ public final class Cutover {
             tagTarget();
             proof = compares ? awaitEqual() : awaitEnd();
             turned = wayBack();
+            if (!compares) {
+                DoubtedTarget.checkNoDoubt(pair);
+            }
+            DoubtedTarget.onTurning(pair);
             state.save(turned);
         } catch (TransferException | IOException e) {
             try {
@@ -257,7 +261,6 @@ public final class Cutover {
         if (!latest.isEmpty() && !latest.equals(start.stream().orElseThrow().arn())) {
             throw new RecordsLostException("it was disabled for a while");
         }
-        DoubtedTarget.checkNoDoubt(pair);
         return "the target has every write that the source took before its stream was disabled";
     }
 
@@ -278,8 +281,7 @@ public final class Cutover {
                 awaitQuiet(follower);
                 Comparison comparison = new Comparison(pair, Expiry.of(pair));
                 try (Differences differences = compare(comparison)) {
-                    DoubtedTarget.onCompared(pair, differences.size() > 0);
-                    if (differences.size() > 0) {
+                    if (differs(comparison, differences)) {
                         awaitLateRecords(follower, comparison, differences);
                     } else if (hasWrites(follower.reader().position())) {
                         long writes = follower.applicationWrites();
@@ -302,8 +304,7 @@ public final class Cutover {
             writer.settle(pair.progress);
             Comparison comparison = new Comparison(pair, Expiry.of(pair));
             try (Differences differences = compare(comparison)) {
-                DoubtedTarget.onCompared(pair, differences.size() > 0);
-                if (differences.size() > 0) {
+                if (differs(comparison, differences)) {
                     throw unequal(comparison, differences);
                 }
                 return equal(comparison) + UNWATCHED;
@@ -323,12 +324,23 @@ public final class Cutover {
     private Differences compare(Comparison comparison)
             throws IOException, InterruptedException, TransferException {
         long startNanos = System.nanoTime();
+        DoubtedTarget.onExpirySeen(pair, comparison.expiry());
         TableDefinition.enableStream(pair);
         pair.progress.note(
                 Estimate.of(pair.source).ofComparison(Estimate.of(pair.target), pair.plan));
         Differences differences = comparison.lookAgain(comparison.run(), Duration.ZERO);
         deadlineNanos += System.nanoTime() - startNanos;
         return differences;
+    }
+
+    private boolean differs(Comparison comparison, Differences differences)
+            throws IOException, InterruptedException, TransferException {
+        boolean differs = differences.size() > 0;
+        DoubtedTarget.onCompared(
+                pair,
+                comparison.expiry(),
+                differs ? Compare.Verdict.DIFFERENT : Compare.Verdict.EQUAL);
+        return differs;
     }
 
     private static String equal(Comparison comparison) {

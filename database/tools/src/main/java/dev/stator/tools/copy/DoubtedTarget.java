@@ -4,6 +4,7 @@ import dev.stator.tools.transfer.TransferException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * Remembers in a copy's folder that the target may differ from the source, which the stream cannot
@@ -15,16 +16,39 @@ final class DoubtedTarget {
 
     private DoubtedTarget() {}
 
-    /** Notes a comparison's result, if the folder is that of a copy that follows these tables. */
-    static void onCompared(TablePair pair, boolean differs)
+    /** Notes a time to live that only the target of the folder's copy has. */
+    static void onExpirySeen(TablePair pair, Expiry expiry) throws IOException {
+        if (followed(pair).filter(copy -> hasOwnRule(copy, pair, expiry)).isPresent()) {
+            remember(pair);
+        }
+    }
+
+    /**
+     * Notes a comparison's result, if the folder is that of a copy that follows these tables. A
+     * comparison in the other direction excuses other expired items, so it ends no doubt.
+     *
+     * @param before the settings with which the comparison has begun
+     */
+    static void onCompared(TablePair pair, Expiry before, Compare.Verdict verdict)
             throws IOException, InterruptedException, TransferException {
-        if (!isFollowed(pair)) {
+        Optional<Checkpoint> copy = followed(pair);
+        if (copy.isEmpty()) {
             return;
         }
-        if (differs || Expiry.quietly(pair).targetHasOwnRule()) {
+        if (verdict == Compare.Verdict.DIFFERENT
+                || hasOwnRule(copy.get(), pair, before)
+                || hasOwnRule(copy.get(), pair, Expiry.quietly(pair))) {
             remember(pair);
-        } else {
+        } else if (verdict == Compare.Verdict.EQUAL && copy.get().isOf(pair)) {
             Files.deleteIfExists(file(pair));
+        }
+    }
+
+    /** Notes a time to live that only the source has, which is about to become the target. */
+    static void onTurning(TablePair pair)
+            throws IOException, InterruptedException, TransferException {
+        if (Expiry.quietly(pair).sourceHasOwnRule()) {
+            remember(pair);
         }
     }
 
@@ -43,13 +67,16 @@ final class DoubtedTarget {
         }
     }
 
-    private static boolean isFollowed(TablePair pair) throws IOException {
+    private static boolean hasOwnRule(Checkpoint copy, TablePair pair, Expiry expiry) {
+        return copy.isOf(pair) ? expiry.targetHasOwnRule() : expiry.sourceHasOwnRule();
+    }
+
+    private static Optional<Checkpoint> followed(TablePair pair) throws IOException {
         try {
             return StateFolder.read(pair.plan.state())
-                    .filter(it -> it.isOf(pair) && it.stream().isPresent())
-                    .isPresent();
+                    .filter(it -> it.isOfEitherDirection(pair) && it.stream().isPresent());
         } catch (TransferException damaged) {
-            return false; // No cut-over can use it.
+            return Optional.empty(); // No cut-over can use it.
         }
     }
 

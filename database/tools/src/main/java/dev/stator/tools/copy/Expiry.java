@@ -56,6 +56,11 @@ record Expiry(
         return ofTarget.isPresent() && !ofTarget.equals(ofSource);
     }
 
+    /** Returns whether the source may delete items that the target keeps. */
+    boolean sourceHasOwnRule() {
+        return ofSource.isPresent() && !ofSource.equals(ofTarget);
+    }
+
     boolean explains(ItemPair items) {
         Item source = items.source();
         Item target = items.target();
