@@ -7,6 +7,7 @@ import dev.stator.archive.manifest.TableHistory;
 import dev.stator.archive.sortedrun.Damage;
 import dev.stator.archive.sortedrun.Rank;
 import dev.stator.archive.sortedrun.SortedRun;
+import dev.stator.model.key.KeyRange;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.archive.ArchiveAssignment;
 import dev.stator.protocol.archive.ArchiveAssignment.Pin;
@@ -569,6 +570,27 @@ final class DraftManifest {
     void addFinding(Kind kind, String detail, boolean isOpen) {
         isChanged |=
                 findings.add(new Finding(kind, endMicros(), Optional.empty(), 0, detail, isOpen));
+    }
+
+    /**
+     * Returns the first time that a new span above an LSN may offer.
+     *
+     * <p>The span may be of a parent before its split, and would then show a child's wrong copy,
+     * which can have any timestamp. The parent has given up those keys before the copy was found.
+     */
+    long trustedFromMicros(DraftTable table, KeyRange range, long lsn) {
+        long fromMicros = 0;
+        for (Finding finding : findings.all()) {
+            if (finding.kind() == Kind.COPIES_DIFFER
+                    && finding.lsn() > lsn
+                    && finding.group()
+                            .map(table::find)
+                            .flatMap(disputed -> disputed.range().intersect(range))
+                            .isPresent()) {
+                fromMicros = Math.max(fromMicros, finding.foundMicros());
+            }
+        }
+        return fromMicros;
     }
 
     /**

@@ -265,8 +265,7 @@ final class DraftTable {
         }
     }
 
-    void beginAt(DraftLog log, ArchiveRecord.FullCopyEnd fullCopy) {
-
+    void beginAt(DraftLog log, ArchiveRecord.FullCopyEnd fullCopy, long trustedFromMicros) {
         end(log.span());
         // A clock that was behind gives the full copy too early a time. The copy must not replace a
         // damaged pin.
@@ -275,7 +274,11 @@ final class DraftTable {
                         ? fullCopy.validFromMicros()
                         : Math.max(fullCopy.validFromMicros(), log.clock().highest.micros());
         log.begin(
-                new Span(fullCopy.range(), Rank.ofFullCopy(fullCopy.lsn()), fromMicros, 0),
+                new Span(
+                        fullCopy.range(),
+                        Rank.ofFullCopy(fullCopy.lsn()),
+                        Math.max(fromMicros, trustedFromMicros),
+                        0),
                 fullCopy.lsn());
         damageGaps.onFullCopy(Objects.requireNonNull(log.span()));
         passSpanToChildren(log);

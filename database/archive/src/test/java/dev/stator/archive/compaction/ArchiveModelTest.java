@@ -82,6 +82,11 @@ class ArchiveModelTest {
         new History(1509656041375070201L).changingPeriods().run();
     }
 
+    @Test
+    void aParentsLateFullCopyDoesNotShowItsChildsWrongCopy() throws IOException {
+        new History(-6359979500469785025L).changingPeriods().run();
+    }
+
     private record Deposed(Archiver archiver, ArchiveAssignment assignment) {}
 
     /** A read that goes on while the archiver merges and deletes. */

@@ -29,6 +29,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Holes, findings and windows, one cause at a time. */
 class ArchiverTest {
@@ -220,6 +222,32 @@ class ArchiverTest {
         archive.upload(2, right);
         assertThat(archive.drain().wantedFullCopies()).isEmpty();
         assertThat(log.textsAt(archive.nowMicros)).containsExactly("right");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aParentThatComesAfterItsChildsWrongCopyShowsItAtNoTime(boolean hasFullCopy) {
+        ArchiveRecord.Entry first = log.put(6, "right");
+        ArchiveRecord[] start = hasFullCopy ? log.fullCopy(first) : new ArchiveRecord[] {first};
+        ItemVersion wrong =
+                new ItemVersion(OneGroup.key(6), archive.nowMicros, OneGroup.item("wrong"));
+        long beforeSplit = archive.nowMicros += SECOND;
+        ArchiveRecord.Watermark closed = log.watermark();
+        GroupId child = new GroupId(7);
+        archive.nowMicros += SECOND;
+        archive.upload(
+                0,
+                new ArchiveRecord.Entry(child, log.table, 3, List.of(wrong)),
+                new ArchiveRecord.Entry(child, log.table, 3, List.of()));
+        archive.drain();
+        assertThat(findings(true)).containsExactly(Kind.COPIES_DIFFER);
+
+        archive.upload(1, start);
+        archive.upload(1, closed);
+        archive.drain();
+
+        assertThatThrownBy(() -> log.textsAt(beforeSplit))
+                .isInstanceOf(NotRestorableException.class);
     }
 
     @Test

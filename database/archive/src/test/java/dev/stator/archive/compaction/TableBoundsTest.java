@@ -74,7 +74,7 @@ class TableBoundsTest {
         FullCopyEnd end = new FullCopyEnd(group, TABLE, lsn, 1, 0, rangeOf(group), validFromMicros);
         boolean isTaken = table.log(group).addEnd(NODE, end);
         if (isTaken) {
-            table.beginAt(table.log(group), end);
+            table.beginAt(table.log(group), end, 0);
         }
         return isTaken;
     }
@@ -169,7 +169,8 @@ class TableBoundsTest {
         requestedWatermark(UPPER, 0, 7);
         assertThat(table.log(UPPER).requested()).isEmpty();
         handToSuccessor();
-        table.beginAt(table.log(parent), new FullCopyEnd(parent, TABLE, 1, 1, 0, KeyRange.ALL, 10));
+        table.beginAt(
+                table.log(parent), new FullCopyEnd(parent, TABLE, 1, 1, 0, KeyRange.ALL, 10), 0);
 
         assertThat(window()).isEqualTo(new Window(TABLE, 10, 20, List.of()));
         assertThat(table.log(grandchild).hasSpan()).isTrue();
