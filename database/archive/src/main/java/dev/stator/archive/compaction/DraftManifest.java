@@ -7,7 +7,6 @@ import dev.stator.archive.manifest.TableHistory;
 import dev.stator.archive.sortedrun.Damage;
 import dev.stator.archive.sortedrun.Rank;
 import dev.stator.archive.sortedrun.SortedRun;
-import dev.stator.model.key.KeyRange;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.archive.ArchiveAssignment;
 import dev.stator.protocol.archive.ArchiveAssignment.Pin;
@@ -578,19 +577,16 @@ final class DraftManifest {
      * <p>The span may be of a parent before its split, and would then show a child's wrong copy,
      * which can have any timestamp. The parent has given up those keys before the copy was found.
      */
-    long trustedFromMicros(DraftTable table, KeyRange range, long lsn) {
-        long fromMicros = 0;
+    long trustedFromMicros(DraftTable table, long lsn) {
+        long foundMicros = 0;
         for (Finding finding : findings.all()) {
             if (finding.kind() == Kind.COPIES_DIFFER
                     && finding.lsn() > lsn
-                    && finding.group()
-                            .map(table::find)
-                            .flatMap(disputed -> disputed.range().intersect(range))
-                            .isPresent()) {
-                fromMicros = Math.max(fromMicros, finding.foundMicros());
+                    && finding.group().map(table::find).isPresent()) {
+                foundMicros = Math.max(foundMicros, finding.foundMicros());
             }
         }
-        return fromMicros;
+        return Math.min(foundMicros, endMicros()); // The clock may have been ahead then.
     }
 
     /**

@@ -138,7 +138,7 @@ final class DraftRecords {
                 beginIfComplete(table, log, end.range(), end.lsn());
                 if (log.addEnd(node, end)) {
                     draft.clocks().take(table, log, end);
-                    table.beginAt(log, end, draft.trustedFromMicros(table, end.range(), end.lsn()));
+                    table.beginAt(log, end, draft.trustedFromMicros(table, end.lsn()));
                 }
             }
             case EntriesDigest copies -> compare(table, log, node, copies);
@@ -151,7 +151,7 @@ final class DraftRecords {
     /** Begins a span for a new log that has all entries from the first up to an LSN. */
     private void beginIfComplete(DraftTable table, DraftLog log, KeyRange range, long lsn) {
         if (log.isCompleteFromStart(lsn)) {
-            log.begin(new Span(range, 0, draft.trustedFromMicros(table, range, 0), 0), 0);
+            log.begin(new Span(range, 0, draft.trustedFromMicros(table, 0), 0), 0);
             table.passSpanToChildren(log);
         }
     }

@@ -251,6 +251,36 @@ class ArchiverTest {
     }
 
     @Test
+    void norDoesAParentWhoseSpanBeginsAfterItsSplit() {
+        ArchiveRecord.Entry first = log.put(6, "right");
+        ItemVersion wrong =
+                new ItemVersion(OneGroup.key(6), archive.nowMicros, OneGroup.item("wrong"));
+        long beforeSplit = archive.nowMicros += SECOND;
+        ArchiveRecord.Watermark closed = log.watermark();
+        GroupId child = new GroupId(7);
+        KeyRange lower = new KeyRange(PlacementKey.FIRST, OneGroup.key(5));
+        KeyRange upper = new KeyRange(OneGroup.key(5), null);
+        archive.nowMicros += SECOND;
+        archive.upload(
+                0,
+                new ArchiveRecord.Entry(child, log.table, 3, List.of(wrong)),
+                new ArchiveRecord.Entry(child, log.table, 3, List.of()),
+                new ArchiveRecord.FullCopyEnd(child, log.table, 3, 1, 0, upper, archive.nowMicros));
+        archive.drain();
+
+        archive.upload(
+                1,
+                closed,
+                first,
+                new ArchiveRecord.Split(log.group, log.table, 2, child, upper),
+                new ArchiveRecord.Watermark(log.group, log.table, 2, lower, archive.nowMicros, 0));
+        archive.drain();
+
+        assertThatThrownBy(() -> log.textsAt(beforeSplit))
+                .isInstanceOf(NotRestorableException.class);
+    }
+
+    @Test
     void aDigestIsComparedWithTheEntriesThatItStandsFor() throws IOException {
         long before = uploadAndCompact(1, "a");
         ArchiveRecord.Entry first = log.put(1, "b");

@@ -63,7 +63,7 @@ final class DoubtedTarget {
         if (Files.exists(file(pair))) {
             throw new TransferException(
                     "the tables have differed, or the target has had a time to live of its own."
-                            + " Let 'stator compare' find them equal, or cut over without --no-compare");
+                            + " Let 'stator compare' with the same --from and --to find them equal, or cut over without --no-compare");
         }
     }
 
