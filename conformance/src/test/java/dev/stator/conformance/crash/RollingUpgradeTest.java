@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -36,6 +37,11 @@ class RollingUpgradeTest {
     private static final String FUNCTION = "notify";
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
+    /**
+     * Other tests stall the nodes, which would then refuse writes for longer than an SDK retries.
+     */
+    private static final String BEARS_STALLS = "-Dstator.router.pauseMillis=60000";
+
     private final Path directory;
     private final ThreeProcesses cluster;
     private final StagedBackups backups;
@@ -46,7 +52,11 @@ class RollingUpgradeTest {
 
     RollingUpgradeTest(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws Exception {
         this.directory = directory;
-        cluster = new ThreeProcesses(directory, StagedBackups.JAVA_OPTIONS.toArray(String[]::new));
+        cluster =
+                new ThreeProcesses(
+                        directory,
+                        Stream.concat(StagedBackups.JAVA_OPTIONS.stream(), Stream.of(BEARS_STALLS))
+                                .toArray(String[]::new));
         cluster.allowCanaries();
         backups = new StagedBackups(cluster);
         String settings =
