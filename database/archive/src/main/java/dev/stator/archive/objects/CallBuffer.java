@@ -49,6 +49,19 @@ public final class CallBuffer implements AutoCloseable {
         }
     }
 
+    /** Returns whether the channel begins with these bytes. */
+    public boolean matches(ReadableByteChannel channel) throws IOException {
+        int length = bytes().length;
+        ByteBuffer chunk = ByteBuffer.allocate(Math.min(CHUNK_BYTES, length));
+        for (int at = 0; at < length; at += chunk.limit()) {
+            if (channel.read(chunk.clear().limit(Math.min(CHUNK_BYTES, length - at))) < 0
+                    || !chunk.flip().equals(ByteBuffer.wrap(bytes(), at, chunk.limit()))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /** Returns the bytes. Only the calling thread may keep them, after the call has returned. */
     public synchronized byte[] bytes() throws InterruptedIOException {
         checkOpen();

@@ -228,7 +228,11 @@ final class FolderBucket implements Bucket {
             try {
                 content.writeTo(file);
                 ((FileChannel) file).force(true);
-                folder.move(incoming, folder, target);
+                if (hasContent(folder, key, file.size(), content)) {
+                    folder.deleteFile(incoming);
+                } else {
+                    folder.move(incoming, folder, target);
+                }
             } catch (IOException e) {
                 folder.deleteFile(incoming);
                 throw e;
@@ -236,6 +240,26 @@ final class FolderBucket implements Bucket {
         }
         sync(folder);
         return target;
+    }
+
+    /**
+     * Returns whether an object has this content already, and makes it durable if so. It then keeps
+     * its version, as in S3, so that the late write of an export's worker fails no import.
+     */
+    private boolean hasContent(
+            SecureDirectoryStream<Path> folder, String key, long sizeBytes, CallBuffer content)
+            throws IOException {
+        if (find(folder, key).filter(object -> object.sizeBytes() == sizeBytes).isEmpty()) {
+            return false;
+        }
+        try (SeekableByteChannel file =
+                folder.newByteChannel(
+                        fileOf(key), Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS))) {
+            ((FileChannel) file).force(true);
+            return content.matches(file);
+        } catch (AccessDeniedException | NoSuchFileException _) {
+            return false;
+        }
     }
 
     private static void sync(SecureDirectoryStream<Path> folder) throws IOException {

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -76,6 +77,24 @@ class BucketsTest {
         });
 
         assertThat(bucket.find("file")).isPresent();
+    }
+
+    @Test
+    void anObjectKeepsItsVersionOnlyIfItIsWrittenAgainWithTheSameBytes() throws Exception {
+        byte[] content = new byte[200_000];
+        Path file = Files.write(folder().resolve("file"), content);
+        Files.setLastModifiedTime(file, FileTime.fromMillis(1_000));
+        Bucket bucket = open("own");
+        List<Bucket.Listed> before = bucket.list("", "");
+
+        bucket.write("file", content, ImportExportSpec.Sse.NONE);
+        assertThat(bucket.list("", "")).isEqualTo(before);
+        assertThat(folder().toFile().list()).containsExactly("file");
+
+        content[content.length - 1] = 1;
+        bucket.write("file", content, ImportExportSpec.Sse.NONE);
+        assertThat(bucket.list("", "")).isNotEqualTo(before);
+        assertThat(file).hasBinaryContent(content);
     }
 
     @Test
