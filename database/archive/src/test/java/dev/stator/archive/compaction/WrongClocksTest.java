@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.stator.archive.manifest.Manifest;
 import dev.stator.archive.manifest.Manifests;
 import dev.stator.archive.objects.BlockSeal;
+import dev.stator.archive.read.NotRestorableException;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.protocol.archive.ArchiveAssignment.Pin;
@@ -17,6 +18,7 @@ import dev.stator.protocol.archive.ArchiveStatus.Gap;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.format.ArchiveRecord;
 import dev.stator.protocol.format.ArchiveRecord.Entry;
+import dev.stator.protocol.format.ArchiveRecord.ItemVersion;
 import dev.stator.protocol.format.ArchiveRecord.Watermark;
 import dev.stator.protocol.format.TimeRecord;
 import dev.stator.protocol.format.TimeRecord.UncertainInterval;
@@ -253,6 +255,30 @@ class WrongClocksTest {
 
         assertRefused(earlier);
         assertThat(archive.drain().findings()).hasSize(2);
+    }
+
+    @Test
+    void differingCopiesFoundByAClockThatWasAheadDoNotDelayTheWindow() throws IOException {
+        Entry first = log.put(1, "a");
+        GroupId other = new GroupId(7);
+        archive.jump(YEAR);
+        ItemVersion wrong = new ItemVersion(OneGroup.key(6), archive.nowMicros, OneGroup.item("x"));
+        archive.upload(
+                0,
+                new Entry(other, log.table, 3, List.of(wrong)),
+                new Entry(other, log.table, 3, List.of()));
+        archive.drain();
+        compact(log.fullCopy(first));
+        archive.jump(-YEAR);
+        compact();
+        archive.nowMicros += SECOND;
+        archive.confirmClock();
+        compact();
+        archive.nowMicros += SECOND;
+
+        assertThat(log.textsAt(compact())).containsExactly("a");
+        assertThatThrownBy(() -> log.textsAt(first.versions().getFirst().timestampMicros()))
+                .isInstanceOf(NotRestorableException.class);
     }
 
     @Test
