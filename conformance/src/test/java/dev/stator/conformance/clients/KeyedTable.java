@@ -8,7 +8,6 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeDefinition;
 import software.amazon.awssdk.services.dynamodb.model.BillingMode;
 import software.amazon.awssdk.services.dynamodb.model.KeySchemaElement;
 import software.amazon.awssdk.services.dynamodb.model.KeyType;
-import software.amazon.awssdk.services.dynamodb.model.ResourceInUseException;
 import software.amazon.awssdk.services.dynamodb.model.ScalarAttributeType;
 
 /** A table on demand whose partition key is a string and its only key. */
@@ -31,14 +30,7 @@ public record KeyedTable(String name, String key) {
     }
 
     public void createAndWait(DynamoDbClient client) {
-        try {
-            create(client);
-        } catch (ResourceInUseException e) {
-            if (e.numAttempts() == 1) { // A retry may find the table of the first attempt.
-                throw e;
-            }
-        }
-        Waiters.of(client).waitUntilTableExists(request -> request.tableName(name));
+        Waiters.createAndWait(client, name, this::create);
     }
 
     /** The keys of all items, read from the leaders. */

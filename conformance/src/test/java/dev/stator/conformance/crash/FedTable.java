@@ -24,6 +24,10 @@ record FedTable(KeyedTable table) {
     static final String INDEX = "same";
 
     void create(DynamoDbClient client) {
+        Waiters.createAndWait(client, table.name(), this::beginCreation);
+    }
+
+    private void beginCreation(DynamoDbClient client) {
         KeySchemaElement key =
                 KeySchemaElement.builder().attributeName(table.key()).keyType("HASH").build();
         GlobalSecondaryIndex index =
@@ -43,7 +47,6 @@ record FedTable(KeyedTable table) {
                         .streamSpecification(stream ->
                                 stream.streamEnabled(true)
                                         .streamViewType(StreamViewType.KEYS_ONLY)));
-        Waiters.of(client).waitUntilTableExists(request -> request.tableName(table.name()));
     }
 
     /** Returns the keys in the index, sorted. */

@@ -102,11 +102,7 @@ class ReplacedDiskTest {
             for (String name : ThreeProcesses.NAMES) {
                 cluster.start(name);
             }
-            cluster.onceItServes(_ -> {
-                try (DynamoDbClient retrying = cluster.clientBuilder("alpha").build()) {
-                    fed.create(retrying);
-                }
-            });
+            cluster.onceItServes(fed::create);
             Set<String> acknowledged = new HashSet<>();
             for (String name : ThreeProcesses.NAMES) {
                 Writers writers = new Writers(TABLE, cluster, 1, name, cluster::client);

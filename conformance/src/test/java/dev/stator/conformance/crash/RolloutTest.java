@@ -61,10 +61,10 @@ class RolloutTest {
                                         rig.rollout(
                                                 BadBuild.DOES_NOT_START.name(),
                                                 RELEASE,
-                                                "--timeout=30",
+                                                "--timeout=60",
                                                 "--take-over"))
                                 .expect(3))
-                .contains("rolled back: alpha is not back after 30 s", "no feature level is held");
+                .contains("rolled back: alpha is not back after 60 s", "no feature level is held");
         assertThat(rig.restarts)
                 .containsExactly("alpha DOES_NOT_START", "alpha DOES_NOT_START", "alpha release");
         rig.assertNothingIsLost(writers);

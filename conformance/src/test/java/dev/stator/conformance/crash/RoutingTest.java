@@ -388,12 +388,18 @@ class RoutingTest {
         start(List.of("alpha", "beta"));
         try (DynamoDbClient client = client(LeaderRouting.create())) {
             createTable(client, "texts", ScalarAttributeType.S);
-            TEXTS.forEach(put(client, "texts"));
-            assertThat(hosts).containsOnly("alpha", "beta");
-            assertThat(String.join(" ", routes) + listings)
-                    .contains("leader=")
-                    .doesNotContain(cluster.endpoint("gamma").getAuthority());
         }
+        // Gamma may lead all partitions at first.
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> {
+                    try (DynamoDbClient client = client(LeaderRouting.create())) {
+                        TEXTS.forEach(put(client, "texts"));
+                    }
+                    assertThat(String.join(" ", routes)).contains("leader=");
+                });
+        assertThat(hosts).containsOnly("alpha", "beta");
+        assertThat(String.join(" ", routes) + listings)
+                .doesNotContain(cluster.endpoint("gamma").getAuthority());
         routes.clear();
         listings.clear();
         for (var key : Map.of("OTHER", "secret", "OWNER", "wrong").entrySet()) {

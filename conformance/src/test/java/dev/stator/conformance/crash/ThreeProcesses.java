@@ -33,6 +33,8 @@ import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.retries.api.BackoffStrategy;
+import software.amazon.awssdk.retries.api.RetryStrategy;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClientBuilder;
 
@@ -49,6 +51,7 @@ final class ThreeProcesses {
     private static final long EXIT_SECONDS_MAX = 30;
     private static final Duration CALL_TIME_MAX = Duration.ofSeconds(20);
     private static final Duration START_TIME_MAX = Duration.ofSeconds(60);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
     private final Path directory;
     private final Path config;
@@ -298,22 +301,29 @@ final class ThreeProcesses {
                         StaticCredentialsProvider.create(AwsBasicCredentials.create("any", "any")));
     }
 
-    /** A cluster that has just formed may change its leader, so the client retries. */
     void createTable(KeyedTable table) {
-        onceItServes(_ -> {
-            try (DynamoDbClient retrying = clientBuilder("alpha").build()) {
-                table.createAndWait(retrying);
-            }
-        });
+        onceItServes(table::createAndWait);
     }
 
-    /** Makes calls through alpha, as soon as the cluster serves. */
+    /**
+     * Makes calls through alpha, as soon as the cluster serves. A cluster that has just formed may
+     * change its leader, so the client retries for longer than an election takes.
+     */
     void onceItServes(Consumer<DynamoDbClient> calls) {
-        try (DynamoDbClient client = client("alpha")) {
+        RetryStrategy patient =
+                AwsRetryStrategy.standardRetryStrategy().toBuilder()
+                        .maxAttempts(30)
+                        .backoffStrategy(BackoffStrategy.fixedDelayWithoutJitter(RETRY_DELAY))
+                        .build();
+        try (DynamoDbClient probe = client("alpha");
+                DynamoDbClient client =
+                        clientBuilder("alpha")
+                                .overrideConfiguration(options -> options.retryStrategy(patient))
+                                .build()) {
             await().atMost(START_TIME_MAX)
                     .ignoreExceptionsInstanceOf(SdkException.class)
                     .until(() -> {
-                        client.listTables();
+                        probe.listTables();
                         return true;
                     });
             calls.accept(client);
