@@ -13,7 +13,7 @@
 
   <properties>
     <test.pauseMillis>60000</test.pauseMillis>
-    <forkCount>3</forkCount> <!-- Three classes of tests at a time: much of their time is waiting. -->
+    <forkCount>2</forkCount> <!-- Two classes of tests at a time. Three clusters on two processors starve each other. -->
     <surefire.runOrder>alphabetical</surefire.runOrder> <!-- The longest, ConsoleTest, must not begin last. -->
   </properties>
 
