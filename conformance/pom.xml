@@ -78,6 +78,21 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-test</id>
+            <configuration><excludedGroups>${test.excludedTags},alone</excludedGroups></configuration>
+          </execution>
+          <execution>
+            <id>alone</id>
+            <goals><goal>test</goal></goals>
+            <configuration><groups>alone</groups><forkCount>1</forkCount></configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 

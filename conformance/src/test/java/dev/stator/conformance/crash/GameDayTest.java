@@ -56,7 +56,9 @@ class GameDayTest implements GameDay.Listener {
                 .contains("the clients change to eu-west-1", "the clients change to us-east-1");
     }
 
+    /** Six nodes need most of two slow processors, as their clients never slow down. */
     @Test
+    @Tag("alone")
     void aLostZoneIsDetectedAndComesBackWithoutALostWrite(@TempDir Path directory)
             throws Exception {
         GameDayPlan plan =
