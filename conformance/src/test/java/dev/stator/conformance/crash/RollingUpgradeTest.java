@@ -18,6 +18,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
  * calls a function. Each version restores the backups and points in time of the other one. The
  * release's libraries are those of this version.
  */
+@Tag("alone")
 class RollingUpgradeTest {
     private static final String RELEASE = "1ba1ada7";
     private static final int RELEASED_LEVEL = 10;
@@ -37,9 +39,7 @@ class RollingUpgradeTest {
     private static final String FUNCTION = "notify";
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-    /**
-     * Other tests stall the nodes, which would then refuse writes for longer than an SDK retries.
-     */
+    /** A node that a busy machine stalls would refuse writes for longer than an SDK retries. */
     private static final String BEARS_STALLS = "-Dstator.router.pauseMillis=60000";
 
     private final Path directory;

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.assertj.core.api.ThrowableAssert;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import software.amazon.awssdk.services.dynamodb.model.DynamoDbException;
 /**
  * The hold, the lock and the way back of a rollout. {@link RolloutUnderLoadTest} has whole ones.
  */
+@Tag("alone")
 class RolloutTest {
     private final RolloutRig rig;
 
