@@ -331,8 +331,6 @@ final class DraftTable {
         ended.removeIf(Span::isEmpty);
         log.forgetWatermarks();
         log.add(new ArchivedLog.Watermark(clock.watermark().lsn(), clock.closedMicros));
-        // The span may begin at a finding that was dated by the wrong clock.
-        log.beginNoLaterThan(Math.max(nowMicros, clock.highest.micros()));
         if (horizonMicros > nowMicros) {
             // Merges have kept the last version of each key, which is all that the present needs.
             horizonMicros = micros - 1;

@@ -304,6 +304,10 @@ final class WrongClocks {
                     log.group(),
                     micros);
             table.rewindWatermarks(log, micros, draft.nowMicros());
+            if (draft.trustedFromMicros(table, 0) > 0) {
+                // The span may begin at a finding that was dated by the wrong clock.
+                log.beginNoLaterThan(Math.max(draft.nowMicros(), clock.highest.micros()));
+            }
         }
     }
 
