@@ -9,6 +9,7 @@ import dev.stator.model.Utf8;
 import dev.stator.protocol.importexport.ImportExportFailure;
 import dev.stator.protocol.importexport.ImportExportSpec;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.AccessDeniedException;
@@ -257,8 +258,10 @@ final class FolderBucket implements Bucket {
                         fileOf(key), Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS))) {
             ((FileChannel) file).force(true);
             return content.matches(file);
-        } catch (AccessDeniedException | NoSuchFileException _) {
-            return false;
+        } catch (InterruptedIOException e) {
+            throw e;
+        } catch (IOException _) {
+            return false; // A file that cannot be read or synced is replaced.
         }
     }
 
