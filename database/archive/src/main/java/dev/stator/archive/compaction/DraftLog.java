@@ -134,6 +134,11 @@ final class DraftLog {
         return reachedLsn;
     }
 
+    /** Returns the LSN of the last entry that the archive has, even beyond a hole. */
+    long lastLsn() {
+        return ahead.isEmpty() ? reachedLsn : ahead.lastEntry().getValue();
+    }
+
     long exactFromLsn() {
         return exactFromLsn;
     }
@@ -313,8 +318,7 @@ final class DraftLog {
 
     /** Drops the span. From now on, only a full copy above all versions of the log is accepted. */
     void breakAbove(long lsn) {
-        long highest = ahead.isEmpty() ? reachedLsn : ahead.lastEntry().getValue();
-        floorMin = Math.max(floorMin, Rank.ofFullCopy(Math.max(lsn, highest)));
+        floorMin = Math.max(floorMin, Rank.ofFullCopy(Math.max(lsn, lastLsn())));
         span = null;
         fullCopies.clear();
     }

@@ -114,7 +114,7 @@ final class DraftRecords {
                                     : DROPPED;
                     case Outline.Other _ -> take(table, log, node, record) ? AS_THEY_ARE : DROPPED;
                 };
-        table.passSpanToChildren(log);
+        table.passSpanToChildren(log, draft.level());
         return edit;
     }
 
@@ -138,7 +138,8 @@ final class DraftRecords {
                 beginIfComplete(table, log, end.range(), end.lsn());
                 if (log.addEnd(node, end)) {
                     draft.clocks().take(table, log, end);
-                    table.beginAt(log, end, draft.trustedFromMicros(table, end.lsn()));
+                    table.beginAt(
+                            log, end, draft.trustedFromMicros(table, end.lsn()), draft.level());
                 }
             }
             case EntriesDigest copies -> compare(table, log, node, copies);
@@ -152,7 +153,7 @@ final class DraftRecords {
     private void beginIfComplete(DraftTable table, DraftLog log, KeyRange range, long lsn) {
         if (log.isCompleteFromStart(lsn)) {
             log.begin(new Span(range, 0, draft.trustedFromMicros(table, 0), 0), 0);
-            table.passSpanToChildren(log);
+            table.passSpanToChildren(log, draft.level());
         }
     }
 

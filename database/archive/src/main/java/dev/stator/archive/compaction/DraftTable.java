@@ -244,7 +244,7 @@ final class DraftTable {
     // ---- Spans
 
     /** Lets the children of the splits that an archived log has reached continue with its span. */
-    void passSpanToChildren(DraftLog parent) {
+    void passSpanToChildren(DraftLog parent, int level) {
         for (ArchivedLog.Split split = parent.takeReachedSplit();
                 split != null;
                 split = parent.takeReachedSplit()) {
@@ -257,15 +257,16 @@ final class DraftTable {
                 end(upper);
             } else {
                 child.begin(upper, split.lsn());
-                child.clock().inherit(parent.clock(), split.lsn());
+                child.clock().inherit(parent.clock(), split.lsn(), level);
                 child.add(new ArchivedLog.Watermark(split.lsn(), closedMicros));
                 child.versionsDroppedBelow(parent.exactFromLsn());
-                passSpanToChildren(child);
+                passSpanToChildren(child, level);
             }
         }
     }
 
-    void beginAt(DraftLog log, ArchiveRecord.FullCopyEnd fullCopy, long trustedFromMicros) {
+    void beginAt(
+            DraftLog log, ArchiveRecord.FullCopyEnd fullCopy, long trustedFromMicros, int level) {
         end(log.span());
         // A clock that was behind gives the full copy too early a time. The copy must not replace a
         // damaged pin.
@@ -281,7 +282,7 @@ final class DraftTable {
                         0),
                 fullCopy.lsn());
         damageGaps.onFullCopy(Objects.requireNonNull(log.span()));
-        passSpanToChildren(log);
+        passSpanToChildren(log, level);
     }
 
     /** Keeps a span restorable that its log is about to drop. */

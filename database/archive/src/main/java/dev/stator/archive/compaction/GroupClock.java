@@ -6,6 +6,7 @@ import dev.stator.archive.manifest.Clocks;
 import dev.stator.archive.manifest.Clocks.Reading;
 import dev.stator.archive.manifest.Clocks.Refusal;
 import dev.stator.protocol.archive.ArchiveStatus.Gap;
+import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.replication.GroupId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -54,13 +55,30 @@ final class GroupClock {
 
     /**
      * Takes over the parent's highest timestamp, since the child of a split has its parent's items.
+     * If it may be of a write after the split, it is {@linkplain #hasOnlyBound only a bound}.
      */
-    void inherit(GroupClock parent, long splitLsn) {
+    void inherit(GroupClock parent, long splitLsn, int level) {
         long micros = parent.highest.micros();
-        if (micros > highest.micros()
-                && (parent.highest.lsn() <= splitLsn || !parent.refusals.isEmpty())) {
-            highest = new Reading(Math.max(splitLsn, highest.lsn()), micros);
+        if (micros <= highest.micros()) {
+            return;
         }
+        boolean allowsBounds = level >= FeatureLevel.INHERITED_BOUNDS;
+        boolean hasGap = !(allowsBounds ? refusals : parent.refusals).isEmpty();
+        if (hasGap || (parent.highest.lsn() <= splitLsn && !parent.hasOnlyBound())) {
+            highest = new Reading(Math.max(splitLsn, highest.lsn()), micros);
+        } else if (allowsBounds) {
+            highest = new Reading(0, micros);
+        }
+    }
+
+    /**
+     * Returns whether the highest timestamp is only an upper bound. A watermark below it may just
+     * be older than the parent's write, so it shows no wrong clock. The parent has that timestamp
+     * too, and refuses the times up to it if it is ahead. Once this group has a gap, the bound
+     * counts like its own timestamp.
+     */
+    boolean hasOnlyBound() {
+        return highest.lsn() == 0 && highest.micros() > 0 && refusals.isEmpty();
     }
 
     static long lengthOf(Gap gap) {

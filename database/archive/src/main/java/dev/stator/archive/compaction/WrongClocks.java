@@ -240,7 +240,7 @@ final class WrongClocks {
         }
         closedMicros = log.closedMicros(Math.min(watermark.lsn(), log.reachedLsn()));
         long spanMicros = Objects.requireNonNull(log.span()).fromMicros();
-        boolean isBefore = clock.highest.lsn() <= watermark.lsn();
+        boolean isBefore = clock.highest.lsn() <= watermark.lsn() && !clock.hasOnlyBound();
         if (isBefore
                 && clock.highest.micros()
                         > Math.max(watermark.micros() + TOLERANCE_MICROS, spanMicros)
@@ -318,11 +318,25 @@ final class WrongClocks {
         if (isBefore
                 && clock.highest.micros() > watermark.micros() + marginMicros
                 && draft.level() >= FeatureLevel.TIME_RECORDS) {
+            refuseUpToBounds(table, watermark.micros());
             table.correct(log, watermark, watermark.micros() + marginMicros);
             draft.changed(table);
         }
         long visibleMicros = Math.max(watermark.micros(), clock.highest.micros());
         clock.endGaps(new Reading(watermark.lsn(), visibleMicros), visibleMicros + marginMicros);
+    }
+
+    /**
+     * Keeps the gap open for the children of splits, before a correction ends their parent's. They
+     * may have items that are ahead, and the correction applies only to the parent's keys.
+     */
+    private void refuseUpToBounds(DraftTable table, long fromMicros) {
+        for (DraftLog log : table.logs()) {
+            long boundMicros = log.clock().highest.micros();
+            if (log.clock().hasOnlyBound() && boundMicros > fromMicros + TOLERANCE_MICROS) {
+                refuse(table, log, 0, new Gap(fromMicros - 1, boundMicros));
+            }
+        }
     }
 
     private boolean isAhead(long micros) {
@@ -353,7 +367,12 @@ final class WrongClocks {
                             .formatted(from));
         }
         table.exemptPinsIn(gap);
-        log.clock().refuse(new Refusal(lsn, gap));
+        GroupClock clock = log.clock();
+        if (clock.hasOnlyBound()) {
+            // Any of the group's own writes may be ahead too, hidden by the bound.
+            clock.highest = new Reading(log.lastLsn(), clock.highest.micros());
+        }
+        clock.refuse(new Refusal(lsn, gap));
     }
 
     /**

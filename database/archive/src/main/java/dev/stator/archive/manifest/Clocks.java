@@ -21,7 +21,8 @@ public record Clocks(List<Group> groups, List<Correction> corrections, List<Long
     /**
      * The times that one group's log has shown.
      *
-     * @param highest the latest time at which a change becomes visible
+     * @param highest the latest time at which a change becomes visible. At LSN 0, it is an upper
+     *     bound that the child of a split has from its parent
      * @param watermark the leader's clock at its last watermark
      * @param closedMicros that watermark's closed timestamp
      */

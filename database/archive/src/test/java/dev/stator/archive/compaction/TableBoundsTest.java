@@ -13,6 +13,7 @@ import dev.stator.model.table.TableId;
 import dev.stator.protocol.archive.ArchiveStatus;
 import dev.stator.protocol.archive.ArchiveStatus.Window;
 import dev.stator.protocol.archive.RestorableSpans;
+import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.format.ArchiveRecord;
 import dev.stator.protocol.format.ArchiveRecord.FullCopyEnd;
 import dev.stator.protocol.format.ArchiveRecord.FullCopyPage;
@@ -53,7 +54,7 @@ class TableBoundsTest {
     private void entries(GroupId group, long... lsns) {
         for (long lsn : lsns) {
             assertThat(table.log(group).addEntries(lsn, lsn)).as("LSN %d is new", lsn).isTrue();
-            table.passSpanToChildren(table.log(group));
+            table.passSpanToChildren(table.log(group), FeatureLevel.HIGHEST);
         }
     }
 
@@ -74,7 +75,7 @@ class TableBoundsTest {
         FullCopyEnd end = new FullCopyEnd(group, TABLE, lsn, 1, 0, rangeOf(group), validFromMicros);
         boolean isTaken = table.log(group).addEnd(NODE, end);
         if (isTaken) {
-            table.beginAt(table.log(group), end, 0);
+            table.beginAt(table.log(group), end, 0, FeatureLevel.HIGHEST);
         }
         return isTaken;
     }
@@ -170,7 +171,10 @@ class TableBoundsTest {
         assertThat(table.log(UPPER).requested()).isEmpty();
         handToSuccessor();
         table.beginAt(
-                table.log(parent), new FullCopyEnd(parent, TABLE, 1, 1, 0, KeyRange.ALL, 10), 0);
+                table.log(parent),
+                new FullCopyEnd(parent, TABLE, 1, 1, 0, KeyRange.ALL, 10),
+                0,
+                FeatureLevel.HIGHEST);
 
         assertThat(window()).isEqualTo(new Window(TABLE, 10, 20, List.of()));
         assertThat(table.log(grandchild).hasSpan()).isTrue();

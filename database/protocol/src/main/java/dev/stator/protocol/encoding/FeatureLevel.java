@@ -234,6 +234,9 @@ public final class FeatureLevel {
     /** The name of a sorted run says that its writer has read it back. */
     public static final int READ_BACK_RUNS = 11;
 
+    /** The highest timestamp that a manifest has for a split's child may be an upper bound. */
+    public static final int INHERITED_BOUNDS = 11;
+
     /** The system group lists the tables of which the archive has a point in time. */
     public static final int PROTECTED_TABLES = 11;
 
